@@ -23,6 +23,7 @@
       <includes>
         <include>bundle/**</include>
         <include>lib/**</include>
+        <include>platform/**</include>
         <include>index.xml</include>
       </includes>
       <fileMode>0644</fileMode>

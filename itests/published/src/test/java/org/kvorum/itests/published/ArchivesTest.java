@@ -50,10 +50,15 @@ final class ArchivesTest {
 
     @Test
     void bothHaveEveryBundleOfTheDistribution() throws Exception {
-        for (var jar : Distribution.bundles()) {
-            var bytes = Files.readAllBytes(jar);
-            assertThat(contentOf(archive, "/bundle/" + jar.getFileName())).isEqualTo(bytes);
-            assertThat(contentOf(laidDown, "/bundle/" + jar.getFileName())).isEqualTo(bytes);
+        var home = Distribution.HOME;
+        for (var folder : List.of("bundle", "platform")) {
+            try (var jars = Files.newDirectoryStream(home.resolve(folder))) {
+                for (var jar : jars) {
+                    var bytes = Files.readAllBytes(jar);
+                    assertThat(contentOf(archive, "/" + home.relativize(jar))).isEqualTo(bytes);
+                    assertThat(contentOf(laidDown, "/" + home.relativize(jar))).isEqualTo(bytes);
+                }
+            }
         }
     }
 
