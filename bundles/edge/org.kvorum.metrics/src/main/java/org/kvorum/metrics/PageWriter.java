@@ -7,7 +7,7 @@ import org.kvorum.bytes.Bytes;
 final class PageWriter {
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-    private final StringBuilder out = new StringBuilder(1 << 16);
+    private final StringBuilder out = new StringBuilder();
 
     void family(String name, String help, String type) {
         out.append("# HELP ").append(name).append(' ');
