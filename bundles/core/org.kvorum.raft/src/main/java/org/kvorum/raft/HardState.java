@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state that must be on disk before a member sends an answer that depends on it ({@code raftpb.HardState}).
  *
@@ -11,4 +14,15 @@ package org.kvorum.raft;
 public record HardState(long term, long vote, long commit) {
     /** The state of a new member. */
     public static final HardState EMPTY = new HardState(0, 0, 0);
+
+    /** Written out, because each Ready compares states, and the generated method is slow until the JVM has optimized it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof HardState that && term == that.term && vote == that.vote && commit == that.commit;
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(term, vote, commit);
+    }
 }

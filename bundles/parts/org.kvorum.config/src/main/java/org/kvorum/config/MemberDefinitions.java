@@ -122,7 +122,7 @@ public final class MemberDefinitions {
         }
         if (!entry.registered(registration)) {
             registration.unregister();
-        } else if (!entry.current.equals(before)) {
+        } else if (!entry.current.values().equals(before.values())) {
             entry.tell(properties(name));
         }
     }
