@@ -126,6 +126,11 @@ public final class WireWriter {
         return array.length - length <= 16 ? Bytes.wrap(array, 0, length) : Bytes.wrap(Arrays.copyOf(array, length));
     }
 
+    /** Like {@link #toBytes}, but never copies. For a message that is sent and not stored, because the unused capacity stays in memory with it. */
+    public Bytes toBytesInPlace() {
+        return Bytes.wrap(array, 0, length);
+    }
+
     /** Returns how many bytes the value takes as a varint. */
     public static int varintSize(long value) {
         return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(value) + 6) / 7);

@@ -23,23 +23,23 @@ final class Responses {
     Bytes range(RangeResult.Rows rows) {
         var out = headers.begin(rows.revision(), size(rows.kvs()));
         rows(out, rows.kvs(), rows.more(), rows.count());
-        return out.toBytes();
+        return out.toBytesInPlace();
     }
 
     /** Returns a chunk of a stream that is not the last one. It contains only pairs. */
     static Bytes chunk(List<Bytes> pairs) {
         var response = new WireWriter(size(pairs));
         rows(response, pairs, false, 0);
-        var range = response.toBytes();
-        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytes();
+        var range = response.toBytesInPlace();
+        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytesInPlace();
     }
 
     /** Returns the chunk that ends a stream. */
     Bytes lastChunk(long revision, List<Bytes> pairs, boolean more, long count) {
         var response = headers.begin(revision, size(pairs));
         rows(response, pairs, more, count);
-        var range = response.toBytes();
-        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytes();
+        var range = response.toBytesInPlace();
+        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytesInPlace();
     }
 
     Bytes put(long revision, WriteResult.Put put) {
@@ -49,13 +49,13 @@ final class Responses {
         }
         return headers.begin(revision, prevKv.length() + PAIR_OVERHEAD + TAIL)
                 .bytesPresent(2, prevKv)
-                .toBytes();
+                .toBytesInPlace();
     }
 
     Bytes deleted(long revision, WriteResult.Deleted deleted) {
         var out = headers.begin(revision, size(deleted.prevKvs()));
         deleted(out, deleted);
-        return out.toBytes();
+        return out.toBytesInPlace();
     }
 
     Bytes txn(long revision, WriteResult.Txn txn) {

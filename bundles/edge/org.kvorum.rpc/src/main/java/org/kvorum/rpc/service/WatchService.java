@@ -226,7 +226,7 @@ public final class WatchService implements RpcService {
         private Bytes encode(WatchMessage message) {
             var events = message.encodedEvents();
             var reason = message.cancelReason();
-            return headers.begin(message.revision(), events.length() + 4 * reason.length() + 64)
+            return headers.begin(message.revision(), events.length() + 4 * reason.length() + 32)
                     .varint(2, message.watchId())
                     .bool(3, message.created())
                     .bool(4, message.canceled())
@@ -234,7 +234,7 @@ public final class WatchService implements RpcService {
                     .string(6, reason)
                     .bool(7, message.fragment())
                     .raw(events)
-                    .toBytes();
+                    .toBytesInPlace();
         }
     }
 }
