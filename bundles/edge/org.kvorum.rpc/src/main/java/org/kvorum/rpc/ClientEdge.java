@@ -78,7 +78,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
         this.limits = new LimitsFile(accounts::limit, loop, environment.clock());
         this.gate = new MemberGate(member, metrics, loop, settings.electionTimeout(), accounts, audit);
-        this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock());
+        this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker());
         this.methods = new GrpcMethods(mounts, gate, slowCalls, longAnswers, environment.ticker());
         this.localChannel = new LocalChannel(methods);
         if (settings.timesCalls()) {

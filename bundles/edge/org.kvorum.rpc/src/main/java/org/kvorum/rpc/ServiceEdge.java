@@ -42,7 +42,7 @@ final class ServiceEdge implements ClientEdgeFactory.Edge {
         this.methods = new GrpcMethods(
                 mounts,
                 new OpenGate(),
-                new SlowCalls(settings.warningDuration(), environment.clock()),
+                new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker()),
                 longAnswers,
                 environment.ticker());
         var http = new PagesSide(pages, ports.profiling(), environment.clock(), ports.memory());

@@ -2,14 +2,15 @@
 package org.kvorum.rpc.call;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
+import org.kvorum.api.env.Ticker;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
+import org.kvorum.api.telemetry.LogThrottle;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.command.DeleteRangeRequest;
@@ -17,7 +18,6 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
-import org.kvorum.text.LazyText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,18 +27,14 @@ public final class SlowCalls implements SlowRequests {
 
     private static final int KEPT_MAX = 50;
 
-    /** The shortest time between two calls that are kept. When every call is slow, describing all of them would make them even slower. */
-    private static final Duration KEPT_INTERVAL = Duration.ofMillis(10);
-
     private final Deque<SlowRequest> latest = new ArrayDeque<>();
-    /** Guarded by {@link #latest}. */
-    private Instant lastKept = Instant.EPOCH;
-
+    private final LogThrottle throttle;
     private volatile long thresholdNanos;
     private final InstantSource clock;
 
     /** Creates a log of the calls that take longer than the threshold. */
-    public SlowCalls(Duration threshold, InstantSource clock) {
+    public SlowCalls(Duration threshold, InstantSource clock, Ticker ticker) {
+        this.throttle = new LogThrottle(ticker);
         this.thresholdNanos = threshold.toNanos();
         this.clock = clock;
     }
@@ -53,28 +49,25 @@ public final class SlowCalls implements SlowRequests {
         thresholdNanos = threshold.toNanos();
     }
 
-    /** Logs a call, and keeps it for {@link #latest} unless another one was kept just before. */
+    /** Logs a call and keeps it for {@link #latest}, unless very many calls are slow. */
     public void warn(MountedMethod method, RpcContext context, long nanos, Bytes request, int responseBytes) {
-        var now = clock.instant();
-        var start = now.minusNanos(nanos);
+        if (!throttle.allows()) {
+            return;
+        }
+        var start = clock.instant().minusNanos(nanos);
         var duration = Duration.ofNanos(nanos);
-        var content = new LazyText(() -> read(() -> content(method, request), ""));
+        var content = read(() -> content(method, request), "");
         synchronized (latest) {
-            var since = Duration.between(lastKept, now);
-            // negative if the clock was set back
-            if (since.isNegative() || since.compareTo(KEPT_INTERVAL) >= 0) {
-                lastKept = now;
-                latest.addFirst(new SlowRequest(
-                        start,
-                        duration,
-                        context.remoteAddress(),
-                        method.fullName(),
-                        content.toString(),
-                        request.length(),
-                        responseBytes));
-                if (latest.size() > KEPT_MAX) {
-                    latest.removeLast();
-                }
+            latest.addFirst(new SlowRequest(
+                    start,
+                    duration,
+                    context.remoteAddress(),
+                    method.fullName(),
+                    content,
+                    request.length(),
+                    responseBytes));
+            if (latest.size() > KEPT_MAX) {
+                latest.removeLast();
             }
         }
         LOG.atWarn()

@@ -20,8 +20,8 @@ final class SlowCallsTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private Instant now = NOON;
-    private final SlowCalls calls = new SlowCalls(Duration.ofMillis(100), () -> now);
+    private long nanos;
+    private final SlowCalls calls = new SlowCalls(Duration.ofMillis(100), () -> NOON, () -> nanos);
 
     @Test
     void keepsWhatIsKnownOfACall() {
@@ -39,21 +39,18 @@ final class SlowCallsTest {
     }
 
     @Test
-    void keepsFewCallsOfAMomentInWhichAllAreSlow() {
-        for (int i = 0; i < 100; i++) {
-            warn("first");
+    void describesTenCallsASecondIfAllAreSlow() {
+        nanos += Duration.ofHours(1).toNanos();
+        for (int i = 1; i <= 100; i++) {
+            warn("first " + i);
         }
-        now = NOON.plusMillis(10);
-        warn("second");
-        now = NOON.minusSeconds(60);
-        warn("after the clock was set back");
+        nanos += SECOND.toNanos();
+        for (int i = 1; i <= 100; i++) {
+            warn("second " + i);
+        }
 
-        assertThat(calls.latest())
-                .extracting(SlowRequest::content)
-                .satisfiesExactly(
-                        last -> assertThat(last).contains("after"),
-                        second -> assertThat(second).contains("second"),
-                        first -> assertThat(first).contains("first"));
+        assertThat(calls.latest().get(0).content()).contains("\"second 10\"");
+        assertThat(calls.latest().get(10).content()).contains("\"first 50\"");
     }
 
     private void warn(String key) {

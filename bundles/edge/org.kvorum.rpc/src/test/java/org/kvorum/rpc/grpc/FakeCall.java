@@ -39,7 +39,7 @@ final class FakeCall implements Exchange {
         var member = new FakeMember();
         var accounts = new Accounts(member, Metrics.none(), System::nanoTime);
         var gate = new MemberGate(member, Metrics.none(), new NoLoop(), Duration.ofSeconds(1), accounts, null);
-        var slowCalls = new SlowCalls(slow, InstantSource.fixed(Instant.EPOCH));
+        var slowCalls = new SlowCalls(slow, InstantSource.fixed(Instant.EPOCH), () -> 0);
         method = service + "/" + called.name();
         return new GrpcMethods(mounts, gate, slowCalls, new LongAnswers(1 << 20), System::nanoTime).open(this);
     }

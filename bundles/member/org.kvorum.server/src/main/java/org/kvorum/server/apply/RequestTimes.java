@@ -14,6 +14,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.telemetry.LogThrottle;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
@@ -21,7 +22,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
-import org.kvorum.text.LazyText;
 import org.slf4j.Logger;
 
 /** Times requests from their arrival to their answer, and reports slow ones. Thread-safe. */
@@ -29,6 +29,7 @@ public final class RequestTimes {
     private static final String READ = "read-only ";
 
     private final Logger log;
+    private final LogThrottle throttle;
     private final Ticker ticker;
     private final Supplier<Duration> warning;
     private final Metrics.Histogram durations;
@@ -40,6 +41,7 @@ public final class RequestTimes {
 
     public RequestTimes(Logger log, Ticker ticker, Supplier<Duration> warning, Metrics metrics) {
         this.log = log;
+        this.throttle = new LogThrottle(ticker);
         this.ticker = ticker;
         this.warning = warning;
         this.durations = metrics.histogram(
@@ -97,19 +99,22 @@ public final class RequestTimes {
         }
     }
 
-    /** Logs a warning if a request took longer than the limit. */
+    /** Counts a request that took longer than the limit, and logs a warning unless there are very many. */
     void check(String prefix, Command request, @Nullable Object result, long nanos) {
         long limit = warning.get().toNanos();
         if (nanos <= limit) {
             return;
         }
         slow.increment();
+        if (!throttle.allows()) {
+            return;
+        }
         log.atWarn()
                 .addKeyValue("took", Duration.ofNanos(nanos))
                 .addKeyValue("expected-duration", Duration.ofNanos(limit))
                 .addKeyValue("prefix", prefix)
-                .addKeyValue("request", new LazyText(() -> text(prefix, request)))
-                .addKeyValue("response", new LazyText(() -> answer(result)))
+                .addKeyValue("request", text(prefix, request))
+                .addKeyValue("response", answer(result))
                 .log("apply request took too long");
     }
 

@@ -66,6 +66,16 @@ final class RequestTimesTest {
     }
 
     @Test
+    void countsAllSlowRequestsButLogsOnlySome() {
+        for (int i = 0; i < 1000; i++) {
+            times.check("", READ, null, Duration.ofSeconds(1).toNanos());
+        }
+
+        assertThat(log.lines()).hasSize(50);
+        assertThat(page()).contains("etcd_server_slow_apply_total 1000");
+    }
+
+    @Test
     void doesNotReadPairsThatAreStillInTheStore() {
         times.check(
                 "",

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.telemetry;
+
+import org.kvorum.api.env.Ticker;
+
+/**
+ * Limits a log line that each request may cause to 50 at once, and then 10 a second. Describing a request costs more than answering it. So an overloaded member
+ * that logged all its slow requests would stay overloaded. Thread-safe.
+ */
+public final class LogThrottle {
+    private static final long LINE_NANOS = 100_000_000;
+    private static final long CREDIT_NANOS_MAX = 50 * LINE_NANOS;
+
+    private final Ticker ticker;
+    private long creditNanos = CREDIT_NANOS_MAX;
+    private long lastNanos;
+
+    /** Creates a throttle that allows the first lines at once. */
+    public LogThrottle(Ticker ticker) {
+        this.ticker = ticker;
+        this.lastNanos = ticker.nanos();
+    }
+
+    /** Returns whether a line may be written now, and counts it if so. */
+    public synchronized boolean allows() {
+        long now = ticker.nanos();
+        creditNanos = Math.min(CREDIT_NANOS_MAX, creditNanos + (now - lastNanos));
+        lastNanos = now;
+        if (creditNanos < LINE_NANOS) {
+            return false;
+        }
+        creditNanos -= LINE_NANOS;
+        return true;
+    }
+}
