@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.kvorum.bench.h2.Security;
 import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.ProcessUsage;
 import picocli.CommandLine.Option;
@@ -93,6 +95,13 @@ final class RunOptions {
 
     @Option(names = "--json", description = "Print one JSON object instead of text")
     private boolean json;
+
+    @Option(names = "--tls", description = "Use TLS. The certificates of the servers are not verified")
+    void tls(boolean wanted) throws SSLException {
+        if (wanted) {
+            Security.useTls();
+        }
+    }
 
     List<InetSocketAddress> addresses() {
         return endpoints.stream().map(RunOptions::address).toList();
