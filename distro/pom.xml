@@ -363,12 +363,16 @@
                 <chmod dir="${kvorum.home}/bin" includes="*" perm="755"/>
                 <!-- a hash of the jars; it is part of the cache directory's name, because a cache is only valid for the same jars -->
                 <checksum algorithm="SHA-256" totalproperty="kvorum.build">
-                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,lib/org.*.jar,lib/ctl/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar,lib/hot-methods"/>
                 </checksum>
                 <delete>
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>
                 </delete>
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
+                <!-- the archive for fast starts from this folder; it is not published, because it is only valid for one JDK and one path -->
+                <exec executable="${kvorum.home}/bin/kvorum" osfamily="unix">
+                  <env key="KVORUM_ARCHIVE" value="only"/>
+                </exec>
               </target>
             </configuration>
           </execution>

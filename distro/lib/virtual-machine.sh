@@ -17,9 +17,10 @@ if ! reason=$("$java_home/bin/java" $options $KVORUM_JAVA_OPTS -version 2>&1); t
     *) advice="check KVORUM_JAVA_OPTS and the JDK in $java_home" ;;
     esac
     # when the JVM can start again, try to create the archive again
-    rm -f "$cache/archived"
+    for state in "$cache"/*.state; do
+        [ -e "${state%.state}.archive" ] || rm -f "$state"
+    done
     reason=$(printf %s "$reason" | tr '\n\t' '  ' | sed 's/[\\"]/\\&/g')
-    printf '{"level":"fatal","ts":"%s","caller":"bin/kvorum","msg":"the Java virtual machine does not start: %s","error":"%s"}\n' \
-        "$(date -u +%Y-%m-%dT%H:%M:%S.000000Z)" "$advice" "$reason" >&2
+    log fatal "the Java virtual machine does not start: $advice" "\"error\":\"$reason\""
     exit 1
 fi

@@ -39,6 +39,9 @@ final class Container {
 
     private static final int THREADS_LEFT_MIN = 3;
 
+    /** A full collection of a larger heap would delay the start by more than it saves. */
+    private static final long SETTLED_BYTES_MAX = 48 << 20;
+
     private final Distribution distribution;
     private final Plugins plugins;
     private final Platform platform;
@@ -143,6 +146,7 @@ final class Container {
             @Override
             public void ready() {
                 ready.set(true);
+                audience.beforePlatform(context);
                 if (audience.waitsForPlatform()) {
                     platform.startNow(context, jar -> location(jar, connector));
                 } else {
@@ -170,7 +174,19 @@ final class Container {
         LOG.debug("bundles started");
         plugins.start(context);
         var unused = plugins.lookFor(config.get(Setting.STORAGE_ENGINE), context);
+        settleHeap();
         return framework;
+    }
+
+    /**
+     * Moves the objects of the start to the old generation, and returns the memory of its garbage. Otherwise the next three collections would copy them, while
+     * the first clients wait.
+     */
+    private static void settleHeap() {
+        var runtime = Runtime.getRuntime();
+        if (runtime.totalMemory() - runtime.freeMemory() <= SETTLED_BYTES_MAX) {
+            System.gc();
+        }
     }
 
     private FlatConnector connector() throws IOException {

@@ -35,7 +35,7 @@ public final class Main {
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.rehearsal");
         if (scratch != null) {
-            var rehearsal = Rehearsal.in(Path.of(scratch));
+            var rehearsal = new Rehearsal(Path.of(scratch), Boolean.getBoolean("kvorum.training"));
             rehearsal.watch();
             start(reader, reader.read(rehearsal.arguments(), Map.of()), rehearsal);
         } else {
@@ -119,6 +119,9 @@ public final class Main {
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
             FailPoints.install(System.getenv());
+            if (Boolean.getBoolean("kvorum.trained")) {
+                EarlyClasses.initialize(cache().resolve("early-classes"));
+            }
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = Boolean.getBoolean("kvorum.isolated");
             // a rehearsal must not load the operator's plugins

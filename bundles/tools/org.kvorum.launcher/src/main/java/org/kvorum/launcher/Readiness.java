@@ -2,7 +2,9 @@
 package org.kvorum.launcher;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.kvorum.api.member.Member;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
@@ -21,6 +23,19 @@ final class Readiness implements ServiceTrackerCustomizer<Object, Object> {
 
     static void watch(BundleContext context, Audience audience) {
         new ServiceTracker<>(context, MARK, new Readiness(audience)).open();
+    }
+
+    /** Waits until a member listens for clients. */
+    static void await(BundleContext context, String member) throws InterruptedException {
+        try {
+            var filter = context.createFilter("(&(objectClass=" + MARK + ")(" + Member.NAME + "=" + member + "))");
+            var tracker = new ServiceTracker<>(context, filter, null);
+            tracker.open();
+            tracker.waitForService(0);
+            tracker.close();
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalArgumentException("not a simple name: " + member, e);
+        }
     }
 
     @Override

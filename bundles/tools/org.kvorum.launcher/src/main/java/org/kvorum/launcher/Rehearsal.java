@@ -2,90 +2,165 @@
 package org.kvorum.launcher;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.kvorum.config.MemberDefinitions;
+import org.osgi.framework.BundleContext;
+import org.slf4j.LoggerFactory;
 
 /**
- * A trial run that creates the JDK's class-data archive (CDS): a member in an empty folder serves one request of each common kind and exits. The JDK then
- * archives all loaded classes, so that later starts need not read and verify them.
+ * A trial run from which the JDK learns what a member needs: members in an empty folder serve requests of each common kind, and the process exits.
+ * {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
  *
- * @param folder the folder for the member's files
- * @param port the port for clients
- * @param securePort the port for clients with TLS
+ * <p>The first start waits for a short rehearsal with a single member. A training also has clusters, because it must call the methods in
+ * {@code lib/hot-methods}. It writes the {@link EarlyClasses}.
  */
-record Rehearsal(Path folder, int port, int securePort) implements Audience {
+final class Rehearsal implements Audience {
     /** Half of systemd's start timeout, because the first start waits for the rehearsal. A busy machine needs most of it. */
-    private static final int PATIENCE_MILLIS = 45_000;
+    private static final int PATIENCE_SECONDS = 45;
 
-    /** Creates a rehearsal with free ports. */
-    static Rehearsal in(Path folder) throws IOException {
-        return new Rehearsal(folder, freePort(), freePort());
+    /** No start waits for a training, and it may have a low priority. */
+    private static final int TRAINING_PATIENCE_SECONDS = 600;
+
+    private static final String SINGLE = "single";
+
+    /** How often a training repeats its requests: the keys should fill several pages of the storage engine. */
+    private static final int TRAINING_TIMES = 40;
+
+    private final Path folder;
+    private final boolean training;
+    private final Set<Integer> ports = new HashSet<>();
+    private final URI singleUrl;
+
+    /** Creates a rehearsal that has all its files in a folder. */
+    Rehearsal(Path folder, boolean training) throws IOException {
+        this.folder = folder;
+        this.training = training;
+        this.singleUrl = freeUrl("http");
     }
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+    /** Returns the command line of the member that the process starts with. */
+    List<String> arguments() throws IOException {
+        var flags = flags(SINGLE, singleUrl, freeUrl("http"));
+        // do not use the operator's configurations, which may define more members
+        flags.put("config-dir", Files.createDirectories(folder.resolve("conf")).toString());
+        return flags.entrySet().stream()
+                .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+                .toList();
+    }
+
+    private Map<String, String> flags(String name, URI clientUrl, URI peerUrl) {
+        var flags = new HashMap<String, String>();
+        flags.put("name", name);
+        flags.put("data-dir", folder.resolve(name).toString());
+        flags.put("listen-client-urls", clientUrl.toString());
+        flags.put("advertise-client-urls", clientUrl.toString());
+        flags.put("listen-peer-urls", peerUrl.toString());
+        flags.put("initial-advertise-peer-urls", peerUrl.toString());
+        flags.put("initial-cluster", name + "=" + peerUrl);
+        flags.put("auto-tls", String.valueOf(clientUrl.getScheme().equals("https")));
+        flags.put("peer-auto-tls", String.valueOf(peerUrl.getScheme().equals("https")));
+        // an election on a busy machine would make requests fail
+        flags.put("election-timeout", "5000");
+        return flags;
+    }
+
+    private URI freeUrl(String scheme) throws IOException {
+        while (true) {
+            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                if (ports.add(socket.getLocalPort())) {
+                    return URI.create(scheme + "://127.0.0.1:" + socket.getLocalPort());
+                }
+            }
         }
     }
 
-    /** Returns the command line of the member. */
-    List<String> arguments() throws IOException {
-        var url = "http://127.0.0.1:" + port;
-        // do not use the operator's configurations, which may define more members
-        var none = Files.createDirectories(folder.resolve("conf"));
-        return List.of(
-                "--config-dir=" + none,
-                "--data-dir=" + folder.resolve("data"),
-                "--log-outputs=" + folder.resolve("log"),
-                "--listen-client-urls=" + url + ",https://127.0.0.1:" + securePort,
-                "--auto-tls",
-                "--advertise-client-urls=" + url,
-                "--listen-peer-urls=http://127.0.0.1:" + freePort());
-    }
-
-    /** Stops the process if the member does not serve clients in time. */
+    /** Stops the process if the rehearsal does not end in time. */
     void watch() {
+        int seconds = training ? TRAINING_PATIENCE_SECONDS : PATIENCE_SECONDS;
         var watchdog = new Thread(
                 () -> {
                     try {
-                        new java.util.concurrent.CountDownLatch(1)
-                                .await(PATIENCE_MILLIS, java.util.concurrent.TimeUnit.MILLISECONDS);
+                        new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
-                    Runtime.getRuntime().halt(1);
+                    fail(new IOException("not finished after " + seconds + " seconds"));
                 },
                 "kvorum-rehearsal");
         watchdog.setDaemon(true);
         watchdog.start();
     }
 
+    private static void fail(Exception reason) {
+        LoggerFactory.getLogger(Rehearsal.class).error("the rehearsal has failed", reason);
+        Runtime.getRuntime().halt(1);
+    }
+
     @Override
-    public void ready() {
+    public void beforePlatform(BundleContext context) {
         try {
-            try (var socket = connect(SocketFactory.getDefault(), port)) {
-                grpc(socket);
+            var single = client(context, SINGLE, singleUrl);
+            single.putAndGet();
+            single.updateWatchedKeys();
+            if (training) {
+                restart(context, "http").get();
+                cluster(context, "http");
+                // The classes for TLS, the gateway and the platform come later: many members never need them.
+                EarlyClasses.write(folder.resolve("initialized"), folder.resolve("early-classes"));
+                cluster(context, "https");
             }
-            try (var socket = connect(anyServer(), securePort)) {
-                grpc(socket);
-            }
-            http();
-            System.exit(0);
-        } catch (IOException | GeneralSecurityException | UncheckedIOException e) {
-            Runtime.getRuntime().halt(1);
+            var secure = restart(context, "https");
+            secure.get();
+            secure.http();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            fail(e);
         }
+    }
+
+    private static MemberDefinitions members(BundleContext context) {
+        return context.getService(context.getServiceReference(MemberDefinitions.class));
+    }
+
+    private RehearsalClient client(BundleContext context, String member, URI url) throws InterruptedException {
+        // Send nothing before the member listens: another server may have taken the port.
+        Readiness.await(context, member);
+        return new RehearsalClient(url, training ? TRAINING_TIMES : 1).whenReady();
+    }
+
+    /** Sends requests to a leader and to a follower. */
+    private void cluster(BundleContext context, String peerScheme) throws IOException, InterruptedException {
+        var names = List.of(peerScheme + "1", peerScheme + "2");
+        var clientUrls = List.of(freeUrl("http"), freeUrl("http"));
+        var peerUrls = List.of(freeUrl(peerScheme), freeUrl(peerScheme));
+        for (int i = 0; i < names.size(); i++) {
+            var flags = flags(names.get(i), clientUrls.get(i), peerUrls.get(i));
+            flags.put(
+                    "initial-cluster",
+                    names.get(0) + "=" + peerUrls.get(0) + "," + names.get(1) + "=" + peerUrls.get(1));
+            members(context).define(flags);
+        }
+        for (int i = 0; i < names.size(); i++) {
+            client(context, names.get(i), clientUrls.get(i)).putAndGet();
+        }
+        names.forEach(members(context)::withdraw);
+    }
+
+    private RehearsalClient restart(BundleContext context, String scheme) throws IOException, InterruptedException {
+        var url = freeUrl(scheme);
+        members(context).withdraw(SINGLE);
+        members(context).define(flags(SINGLE, url, freeUrl("http")));
+        return client(context, SINGLE, url);
     }
 
     /** The archive should contain the classes of the platform bundles too. */
@@ -95,55 +170,10 @@ record Rehearsal(Path folder, int port, int securePort) implements Audience {
     }
 
     @Override
+    public void ready() {
+        System.exit(0);
+    }
+
+    @Override
     public void stopping() {}
-
-    private static Socket connect(SocketFactory sockets, int port) throws IOException {
-        var socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(PATIENCE_MILLIS);
-        return socket;
-    }
-
-    /** Accepts the certificate that the member has just created for itself. */
-    private static SocketFactory anyServer() throws GeneralSecurityException {
-        var context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new TrustAll()}, null);
-        return context.getSocketFactory();
-    }
-
-    private static final class TrustAll implements X509TrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String kind) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String kind) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
-    }
-
-    private static void grpc(Socket socket) throws IOException {
-        var calls = new GrpcCalls(socket.getInputStream(), socket.getOutputStream());
-        // key k and value v; then k again; then a lease of a minute; then the member's status
-        calls.call("/etcdserverpb.KV/Put", "\n\001k\022\001v");
-        calls.call("/etcdserverpb.KV/Range", "\n\001k");
-        calls.call("/etcdserverpb.Lease/LeaseGrant", "\010\074");
-        calls.call("/etcdserverpb.Maintenance/Status", "");
-    }
-
-    private void http() throws IOException {
-        http("GET /health", "");
-        // the key k
-        http("POST /v3/kv/range", "{\"key\":\"aw==\"}");
-    }
-
-    private void http(String target, String body) throws IOException {
-        try (var socket = connect(SocketFactory.getDefault(), port)) {
-            var request = target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
-                    + body.length() + "\r\n\r\n" + body;
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            var unused = socket.getInputStream().readAllBytes();
-        }
-    }
 }

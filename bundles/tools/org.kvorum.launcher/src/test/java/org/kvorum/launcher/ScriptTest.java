@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ class ScriptTest {
         var bin = Files.createDirectories(home.resolve("bin"));
         Files.copy(SCRIPT, bin.resolve("kvorum"), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
         Files.createDirectories(home.resolve("lib"));
-        for (var part : List.of("jdk.sh", "memory.sh", "virtual-machine.sh")) {
+        for (var part : List.of("archive.sh", "hot-methods", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
         Files.createSymbolicLink(home.resolve("etcd"), bin.resolve("kvorum"));
@@ -120,17 +121,61 @@ class ScriptTest {
 
     @Test
     void aRehearsalThatFailsIsTriedTwice(@TempDir Path jdk) throws Exception {
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"99\"\n");
-        var java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho tried >>'" + jdk + "/tries'\nexit 1\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
+        fakeJdk(jdk, 99, "echo tried >>'" + jdk + "/tries'; exit 1");
 
         for (int start = 0; start < 4; start++) {
             var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
-            assertThat(ended).isEqualTo(new Ended(0, "", ""));
+            assertThat(ended.status()).isZero();
+            assertThat(ended.err().contains("classes.log in the cache directory has the reason"))
+                    .isEqualTo(start < 2);
         }
 
         assertThat(jdk.resolve("tries")).hasContent("tried\ntried\n");
+    }
+
+    @Test
+    void aTrainingThatFailsIsAlwaysTriedAgain(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, "exit 1");
+
+        for (int start = 0; start < 3; start++) {
+            var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
+            assertThat(ended.err()).contains("trained.log in the cache directory has the reason");
+        }
+    }
+
+    @Test
+    void aStartNeverTrainsButUsesATrainedCacheIfTheOptionsAllowIt(@TempDir Path folder) throws Exception {
+        var jdk = folder.resolve("jdk");
+        fakeJdk(jdk, 25, """
+                for argument; do
+                    case $argument in
+                    -Dkvorum.rehearsal=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
+                    esac
+                    echo "$argument"
+                done""");
+        var cache = folder.resolve("with space");
+        var variables = new HashMap<>(
+                Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", cache.toString(), "KVORUM_ARCHIVE", ""));
+        assertThat(run(variables).out())
+                .contains("-XX:SharedArchiveFile=" + cache)
+                .doesNotContain("AOT");
+
+        variables.put("KVORUM_ARCHIVE", "only");
+        assertThat(run(variables).out()).isEmpty();
+        variables.put("KVORUM_ARCHIVE", "");
+        assertThat(run(variables).out()).contains("-XX:AOTCache=" + cache).doesNotContain("SharedArchiveFile");
+
+        variables.put("KVORUM_JAVA_OPTS", "-javaagent:agent.jar");
+        assertThat(run(variables).out())
+                .contains("-XX:SharedArchiveFile=" + cache)
+                .doesNotContain("AOT");
+    }
+
+    private static void fakeJdk(Path jdk, int version, String script) throws IOException {
+        var java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        Files.writeString(java, "#!/bin/sh\n" + script + "\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
     }
 
     @Test
@@ -185,10 +230,7 @@ class ScriptTest {
     @Test
     void javaHomeMayBeALink(@TempDir Path folder) throws Exception {
         var jdk = folder.resolve("jdk-98");
-        Files.createDirectories(jdk.resolve("bin"));
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"98\"\n");
-        var java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\nexit 42\n");
-        assertThat(java.toFile().setExecutable(true)).isTrue();
+        fakeJdk(jdk, 98, "exit 42");
         var link = Files.createSymbolicLink(folder.resolve("current"), jdk);
 
         assertThat(run(Map.of("JAVA_HOME", link.toString())).status()).isEqualTo(42);

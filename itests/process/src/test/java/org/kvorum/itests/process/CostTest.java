@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,8 @@ class CostTest {
         // each put.
         try (var member = KvorumProcess.start(
                         directory,
+                        // a trained cache loads all its classes, also those that this member does not need
+                        Map.of("KVORUM_ARCHIVE", "no"),
                         "--unsafe-no-fsync",
                         "--backend-batch-interval=1h",
                         "--backend-batch-limit=1000000");

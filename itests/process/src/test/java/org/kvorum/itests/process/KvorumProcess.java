@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.kvorum.itests.support.FreePorts;
 
 /** A cluster of one member with the flags of a unit file. Its ports stay the same after a restart. */
@@ -16,12 +17,18 @@ final class KvorumProcess implements AutoCloseable {
 
     /** Starts a member with its data and log in the directory, and waits until it is ready. */
     static KvorumProcess start(Path directory, String... extraFlags) {
-        return new KvorumProcess(directory, List.of(extraFlags));
+        return start(directory, Map.of(), extraFlags);
     }
 
-    private KvorumProcess(Path directory, List<String> extraFlags) {
+    /** Starts a member with additional environment variables. */
+    static KvorumProcess start(Path directory, Map<String, String> variables, String... extraFlags) {
+        return new KvorumProcess(directory, variables, List.of(extraFlags));
+    }
+
+    private KvorumProcess(Path directory, Map<String, String> variables, List<String> extraFlags) {
         this.directory = directory;
         this.process = new MemberProcess(directory, flags(extraFlags));
+        process.setVariables(variables);
         process.start();
     }
 

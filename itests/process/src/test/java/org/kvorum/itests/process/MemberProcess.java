@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.FreePorts;
@@ -32,6 +33,7 @@ public final class MemberProcess implements AutoCloseable {
     private final Path directory;
     private Path program = program();
     private List<String> flags;
+    private Map<String, String> variables = Map.of();
     private final String failPoints = "127.0.0.1:" + FreePorts.of(1)[0];
     private int starts;
     private volatile @Nullable Process process;
@@ -59,6 +61,11 @@ public final class MemberProcess implements AutoCloseable {
         flags = List.copyOf(next);
     }
 
+    /** Adds environment variables to the next start, or replaces the usual ones. */
+    public void setVariables(Map<String, String> next) {
+        variables = Map.copyOf(next);
+    }
+
     /** Changes the program of the next start, for example to a script that sets limits and then runs {@link #program()}. */
     public void setProgram(Path next) {
         program = next;
@@ -78,6 +85,7 @@ public final class MemberProcess implements AutoCloseable {
         builder.environment().put("PATH", path);
         builder.environment().put("KVORUM_JAVA_OPTS", JAVA_OPTIONS);
         builder.environment().put("GOFAIL_HTTP", failPoints);
+        builder.environment().putAll(variables);
         builder.redirectOutput(
                 ProcessBuilder.Redirect.to(directory.resolve("stdout").toFile()));
         starts++;

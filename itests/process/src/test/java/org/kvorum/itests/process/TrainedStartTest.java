@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
+class TrainedStartTest {
+    /** Some methods wait for classes that a single idle member does not initialize, or the training calls them too rarely. */
+    private static final double MISSING_PART_MAX = 0.1;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theCodeForRequestsIsCompiledBeforeTheFirstRequest() throws Exception {
+        var compilations = directory.resolve("compilations");
+        try (var member = startWith("-Xlog:jit+compilation=debug:file=" + compilations)) {
+            assumeTrue(
+                    member.log().stream().anyMatch(line -> line.contains("\"java-version\":\"25")),
+                    "the cache needs JDK 25");
+            var hot = hotMethods();
+            int allowed = (int) (MISSING_PART_MAX * hot.size());
+            long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+            while (missing(hot, compilations).size() > allowed && System.nanoTime() < deadline) {
+                KvorumProcess.pause(Duration.ofMillis(200));
+            }
+
+            assertThat(hot).hasSizeGreaterThan(100);
+            assertThat(missing(hot, compilations))
+                    .as("methods that were not compiled; if they no longer exist, run itests/bench/hot-methods")
+                    .hasSizeLessThanOrEqualTo(allowed);
+            assertThat(member.log()).noneMatch(line -> line.contains("could not prepare"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-XX:-UseG1GC -XX:+UseSerialGC -Xms8m -Xmx40m",
+                "-Xmx40g",
+                "-Dio.netty.transport.noNative=true",
+                "-Dio.netty.native.workdir=/dev/null",
+                "-Dio.netty.noUnsafe=true"
+            })
+    void aMemberWorksWithOtherOptionsThanThoseOfTheTraining(String options) throws Exception {
+        try (var member = startWith(options);
+                var client =
+                        Client.builder().endpoints(member.clientUrls().get(0)).build()) {
+            var key = ByteSequence.from(new byte[] {'k'});
+
+            assertThat(client.getKVClient().put(key, key).get().getHeader().getRevision())
+                    .isEqualTo(2);
+            assertThat(member.log()).allMatch(line -> line.startsWith("{\"level\":"));
+            assertThat(directory.resolve("stdout")).isEmptyFile();
+        }
+    }
+
+    private KvorumProcess startWith(String javaOptions) {
+        return KvorumProcess.start(directory, Map.of("KVORUM_JAVA_OPTS", javaOptions));
+    }
+
+    /** Returns the hot methods of this project, with their names as in the JVM's log. */
+    private static List<String> hotMethods() throws IOException {
+        // Surefire runs the tests of a module in the module's directory.
+        return Files.readAllLines(Path.of("../../distro/lib/hot-methods")).stream()
+                .filter(line -> line.startsWith("org/kvorum/") && !line.contains("*"))
+                .map(line ->
+                        line.substring(0, line.indexOf('(')).replace(".", "::").replace('/', '.'))
+                .toList();
+    }
+
+    private static List<String> missing(List<String> methods, Path compilations) throws IOException {
+        var log = Files.readString(compilations);
+        return methods.stream().filter(method -> !log.contains(method + " ")).toList();
+    }
+}
