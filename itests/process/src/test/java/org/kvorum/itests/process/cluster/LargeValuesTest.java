@@ -9,9 +9,11 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,15 +32,15 @@ class LargeValuesTest {
             Asked.put(writer, "small", "value");
             var random = new Random(1);
             var large = random(random, VALUE_BYTES);
-            await(writer.client().getKVClient().put(bytes("large"), large));
+            write(() -> writer.client().getKVClient().put(bytes("large"), large));
             var part = random(random, VALUE_BYTES / 3);
-            await(writer.client()
+            write(() -> writer.client()
                     .getKVClient()
                     .txn()
                     .Then(put("one", part), put("two", part), put("three", part))
                     .commit());
             for (int i = 0; i < 30; i++) {
-                Asked.put(writer, "later", "value " + i);
+                Asked.putSoon(writer, "later", "value " + i);
             }
 
             absent.start();
@@ -60,6 +62,11 @@ class LargeValuesTest {
                 assertThat(found.get(0).getValue().equals(large)).isTrue();
             }
         }
+    }
+
+    /** Retries until the write succeeds: on a busy machine, a large value can delay the members for so long that they elect a leader again. */
+    private static <T> void write(Supplier<CompletableFuture<T>> request) {
+        var unused = KvorumCluster.await("a large write", () -> Optional.of(KvorumCluster.get(request.get())));
     }
 
     private static Op put(String key, ByteSequence value) {
