@@ -17,9 +17,7 @@ if ! reason=$("$java_home/bin/java" $options $KVORUM_JAVA_OPTS -version 2>&1); t
     *) advice="check KVORUM_JAVA_OPTS and the JDK in $java_home" ;;
     esac
     # when the JVM can start again, try to create the archive again
-    for state in "$cache"/*.state; do
-        [ -e "${state%.state}.archive" ] || rm -f "$state"
-    done
+    [ -e "$cache/classes.archive" ] || rm -f "$cache/classes.state"
     reason=$(printf %s "$reason" | tr '\n\t' '  ' | sed 's/[\\"]/\\&/g')
     log fatal "the Java virtual machine does not start: $advice" "\"error\":\"$reason\""
     exit 1

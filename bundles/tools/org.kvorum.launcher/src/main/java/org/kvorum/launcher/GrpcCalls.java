@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Map;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -37,7 +35,6 @@ final class GrpcCalls implements Closeable {
     private final Socket socket;
     private final DataInputStream in;
     private final ByteBuffer out = ByteBuffer.allocate(FRAME_BYTES_MAX);
-    private final Map<String, byte[]> headers = new HashMap<>();
     private int stream = -1;
 
     GrpcCalls(Socket socket) throws IOException {
@@ -63,7 +60,7 @@ final class GrpcCalls implements Closeable {
     /** Begins a call and returns its stream. */
     int open(String method) {
         stream += 2;
-        var block = headers.computeIfAbsent(method, GrpcCalls::headers);
+        var block = headers(method);
         frame(HEADERS, END_HEADERS, stream, block.length).put(block);
         return stream;
     }

@@ -126,6 +126,7 @@ class ScriptTest {
         for (int start = 0; start < 4; start++) {
             var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
             assertThat(ended.status()).isZero();
+            assertThat(ended.out()).isEmpty();
             assertThat(ended.err().contains("classes.log in the cache directory has the reason"))
                     .isEqualTo(start < 2);
         }
