@@ -16,6 +16,10 @@ final class RecordCache {
     private static final int OVERHEAD = 72;
 
     private final AtomicReferenceArray<@Nullable Slot> slots;
+
+    /** The revision that was offered last, by slot. A lost update only changes which record is kept. */
+    private final int[] candidates;
+
     private final long bytesMax;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger hand = new AtomicInteger();
@@ -23,6 +27,7 @@ final class RecordCache {
     /** Creates a cache with limits for records ({@code slots}, a power of two) and for bytes. */
     RecordCache(int slots, long bytesMax) {
         this.slots = new AtomicReferenceArray<>(slots);
+        this.candidates = new int[slots];
         this.bytesMax = bytesMax;
     }
 
@@ -33,6 +38,15 @@ final class RecordCache {
     Bytes get(long main, int sub) {
         var slot = slots.get(place(main, sub));
         return slot != null && slot.main == main && slot.sub == sub ? slot.record : null;
+    }
+
+    /** Keeps a record if it is offered for its slot twice in a row. Most others would be replaced before their next read, and the collector would copy them. */
+    void offer(long main, int sub, Bytes record) {
+        int place = place(main, sub);
+        if (candidates[place] == (int) main) {
+            put(main, sub, record);
+        }
+        candidates[place] = (int) main;
     }
 
     void put(long main, int sub, Bytes record) {

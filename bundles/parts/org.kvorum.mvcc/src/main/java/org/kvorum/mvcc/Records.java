@@ -13,7 +13,7 @@ import org.kvorum.bytes.Bytes;
 
 /** The encoded pairs by revision: a cache in front of the backend. Reads are thread-safe; writes belong to the apply loop. */
 final class Records {
-    private static final int READ_SLOTS = 1 << 13;
+    private static final int READ_SLOTS = 1 << 16;
 
     /** Few, because a collection of the heap copies those that were written since the last one. */
     private static final int WRITTEN_SLOTS = 1 << 10;
@@ -72,7 +72,7 @@ final class Records {
             return cached;
         }
         var record = found(row, backend.get(Bucket.KEY, name(row)));
-        read.put(row.mod(), row.sub(), record);
+        read.offer(row.mod(), row.sub(), record);
         return record;
     }
 

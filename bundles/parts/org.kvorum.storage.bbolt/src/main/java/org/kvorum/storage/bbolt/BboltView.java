@@ -12,6 +12,9 @@ import org.kvorum.bytes.Bytes;
 
 /** A view of one state of the file. */
 final class BboltView implements StoreView {
+    /** For the leaf of a single record. Leaves are not cached: the system has them already, and most of their records are old revisions. */
+    private static final ThreadLocal<byte[]> LEAF = ThreadLocal.withInitial(() -> new byte[Layout.PAGE_BYTES]);
+
     private final PageFile pages;
     private final OpenViews views;
 
@@ -24,11 +27,15 @@ final class BboltView implements StoreView {
     @Override
     public @Nullable Bytes get(Bucket bucket, Bytes key) {
         try {
+            if (LEAF.get().length < pages.meta().pageSize()) {
+                LEAF.set(new byte[pages.meta().pageSize()]);
+            }
+            var buffer = LEAF.get();
             var page = root(bucket);
             while (page != null && !page.leaf()) {
-                page = pages.read(page.child(page.childFor(key)));
+                page = pages.read(page.child(page.childFor(key)), buffer);
             }
-            return page == null ? null : value(page, key);
+            return page == null ? null : value(page, key, buffer);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -69,14 +76,15 @@ final class BboltView implements StoreView {
         return content.inline() == null ? pages.read(content.root()) : content.inline();
     }
 
-    private static @Nullable Bytes value(Page leaf, Bytes key) {
+    /** Returns a copy of the value, unless it fills most of an array that is not used again. */
+    private static @Nullable Bytes value(Page leaf, Bytes key, byte[] reused) {
         int index = leaf.firstFrom(key);
-        return index < leaf.count() && leaf.compareKey(index, key) == 0 ? released(leaf.value(index)) : null;
-    }
-
-    /** Returns the bytes without the rest of their page, unless that is smaller than a copy would be. */
-    private static Bytes released(Bytes bytes) {
-        return bytes.length() < bytes.backingArray().length / 2 ? bytes.compact() : bytes;
+        if (index == leaf.count() || leaf.compareKey(index, key) != 0) {
+            return null;
+        }
+        var value = leaf.value(index);
+        var array = value.backingArray();
+        return array == reused || value.length() < array.length / 2 ? Bytes.wrap(value.toByteArray()) : value;
     }
 
     StorageException failure(IOException cause) {

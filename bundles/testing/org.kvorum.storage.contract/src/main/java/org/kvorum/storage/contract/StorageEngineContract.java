@@ -352,6 +352,28 @@ public abstract class StorageEngineContract {
         store.close();
     }
 
+    /** Callers keep the values of {@link StoreView#get}, so an engine must not return a buffer that it uses again. */
+    @Test
+    void laterReadsDoNotChangeAValue() {
+        var random = new Random(1);
+        var model = new TreeMap<Bytes, Bytes>();
+        var batch = new WriteBatch();
+        for (int i = 0; i < 200; i++) {
+            var bytes = new byte[i % 2 == 0 ? 1 : 50 * i];
+            random.nextBytes(bytes);
+            model.put(key(i), Bytes.wrap(bytes));
+            batch.put(A, key(i), Bytes.wrap(bytes));
+        }
+        try (var store = engine().open(options(temporary.resolve("kept")))) {
+            store.write(batch);
+            var read = new TreeMap<Bytes, @Nullable Bytes>();
+            try (var view = store.view()) {
+                model.keySet().forEach(key -> read.put(key, view.get(A, key)));
+            }
+            assertThat(read).isEqualTo(model);
+        }
+    }
+
     @Test
     void valuesMayGrowAndShrink() {
         int mebibyte = 1 << 20;
