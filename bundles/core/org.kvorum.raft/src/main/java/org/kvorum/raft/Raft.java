@@ -139,7 +139,7 @@ public final class Raft {
                 hardState.equals(handedOutHardState) ? Optional.empty() : Optional.of(hardState);
         Optional<SoftState> newSoftState =
                 softState.equals(handedOutSoftState) ? Optional.empty() : Optional.of(softState);
-        boolean repeats = mail.afterAppend().stream().allMatch(this::repeats);
+        boolean repeats = repeats(mail.afterAppend());
         handedOutHardState = hardState;
         handedOutSoftState = softState;
         return new Ready(
@@ -153,11 +153,20 @@ public final class Raft {
                 acknowledgement(work, mail));
     }
 
-    /** Returns whether the message tells a leader only what it was told before. */
-    private boolean repeats(Message message) {
-        boolean same = message instanceof Message.AppendAccepted && message.equals(confirmation);
-        confirmation = message;
-        return same;
+    /** Returns whether the messages tell a leader only what it was told before. */
+    private boolean repeats(List<Message> messages) {
+        for (var message : messages) {
+            boolean same = message instanceof Message.AppendAccepted now
+                    && confirmation instanceof Message.AppendAccepted before
+                    && now.index() == before.index()
+                    && now.term() == before.term()
+                    && now.to() == before.to();
+            confirmation = message;
+            if (!same) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Work becomes durable in order. So when this Ready is durable, the whole log up to its last entry is durable, or has been replaced. */

@@ -30,12 +30,12 @@ final class Writes implements LeaseExpiry.Log {
 
     /**
      * Refuses requests while the applied index is further behind the commit index. The limit is high, because a follower may learn of many thousand committed
-     * entries at once. {@link #HEAP_TO_PROPOSALS_RATIO} limits the bytes of pending proposals.
+     * entries at once. {@link #PROPOSED_BYTES_MAX} limits the bytes of pending proposals.
      */
     private static final long APPLY_LAG_MAX = 50_000;
 
     /** Pending proposals may use one eighth of the heap. Each is in memory twice: as received, and in its envelope. */
-    private static final int HEAP_TO_PROPOSALS_RATIO = 8;
+    private static final long PROPOSED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
 
     private final MemberAssembly member;
     private final AtomicLong proposedBytes = new AtomicLong();
@@ -154,7 +154,7 @@ final class Writes implements LeaseExpiry.Log {
         }
         long size = data.length();
         long waiting = proposedBytes.addAndGet(size);
-        if (Runtime.getRuntime().maxMemory() / HEAP_TO_PROPOSALS_RATIO < waiting && size < waiting) {
+        if (PROPOSED_BYTES_MAX < waiting && size < waiting) {
             proposedBytes.addAndGet(-size);
             return refused(ErrorCode.TOO_MANY_REQUESTS);
         }

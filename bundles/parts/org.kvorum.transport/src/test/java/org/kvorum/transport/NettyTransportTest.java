@@ -398,10 +398,10 @@ final class NettyTransportTest {
                 b.heartbeat(a, 1);
                 return b.toldRemoved.get() > 0;
             });
-            assertThat(a.transport.activeSinceNanos(b.id)).isEmpty();
             a.forget();
             a.heartbeat(b, 1);
             Await.until("A knows nobody", () -> a.failures.contains(SendFailure.UNKNOWN_PEER));
+            assertThat(a.transport.activeSinceNanos(b.id)).isEmpty();
         }
     }
 

@@ -66,9 +66,12 @@ public final class Observation implements CommandExecutor {
     }
 
     private Metrics.Histogram.HistogramSeries series(Command command, boolean success) {
-        return (success ? succeeded : failed)
-                .computeIfAbsent(
-                        command.getClass(),
-                        kind -> durations.with("v3", RequestText.name(kind), Boolean.toString(success)));
+        var known = success ? succeeded : failed;
+        var series = known.get(command.getClass());
+        if (series == null) {
+            series = durations.with("v3", RequestText.name(command.getClass()), Boolean.toString(success));
+            known.put(command.getClass(), series);
+        }
+        return series;
     }
 }

@@ -81,7 +81,7 @@ public final class RequestTimes {
             boolean range = request instanceof RangeRequest;
             boolean success = failure == null && (!range || result instanceof RangeResult.Rows);
             observe(range ? "Range" : "ReadonlyTxn", success, nanos);
-            check(READ + (range ? "range " : "txn "), request, result, nanos);
+            check(range ? READ + "range " : READ + "txn ", request, result, nanos);
         });
         return answer;
     }
@@ -119,9 +119,13 @@ public final class RequestTimes {
     }
 
     private void observe(String type, boolean success, long nanos) {
-        (success ? succeeded : failed)
-                .computeIfAbsent(type, name -> durations.with(Boolean.toString(success), name))
-                .observe(nanos / 1e9);
+        var known = success ? succeeded : failed;
+        var series = known.get(type);
+        if (series == null) {
+            series = durations.with(Boolean.toString(success), type);
+            known.put(type, series);
+        }
+        series.observe(nanos / 1e9);
     }
 
     private static String text(String prefix, Command request) {

@@ -146,19 +146,16 @@ public final class Peers {
 
     /** Sends messages. Passes snapshots to the consumer instead, because they need the database. */
     public void send(List<Message> messages, Consumer<Message.InstallSnapshot> snapshots) {
-        if (messages.isEmpty()) {
-            return;
-        }
-        if (messages.stream().noneMatch(Message.InstallSnapshot.class::isInstance)) {
-            transport.send(messages);
-            return;
-        }
-        for (var message : messages) {
-            if (message instanceof Message.InstallSnapshot snapshot) {
+        int from = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            if (messages.get(i) instanceof Message.InstallSnapshot snapshot) {
+                transport.send(messages.subList(from, i));
                 snapshots.accept(snapshot);
-            } else {
-                transport.send(List.of(message));
+                from = i + 1;
             }
+        }
+        if (from < messages.size()) {
+            transport.send(from == 0 ? messages : messages.subList(from, messages.size()));
         }
     }
 

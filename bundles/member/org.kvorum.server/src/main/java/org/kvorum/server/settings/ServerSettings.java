@@ -48,6 +48,7 @@ public final class ServerSettings {
     private static final class Parsed {
         private final MemberSettings config;
         private @Nullable Long quotaBytes;
+        private @Nullable Integer requestBytesMax;
         private @Nullable Duration warningApplyDuration;
 
         Parsed(MemberSettings config) {
@@ -60,6 +61,17 @@ public final class ServerSettings {
                 long bytes = config.get(Setting.QUOTA_BACKEND_BYTES);
                 known = bytes == 0 ? QUOTA_BYTES_DEFAULT : bytes;
                 quotaBytes = known;
+            }
+            return known;
+        }
+
+        int requestBytesMax() {
+            var known = requestBytesMax;
+            if (known == null) {
+                known = ServerSettings.requestBytesMax(
+                        config.get(Setting.MAX_REQUEST_BYTES),
+                        Runtime.getRuntime().maxMemory());
+                requestBytesMax = known;
             }
             return known;
         }
@@ -193,8 +205,7 @@ public final class ServerSettings {
 
     /** Returns the size of the largest request. This is less than the flag if this member could not apply such a request again at each start. */
     public int requestBytesMax() {
-        return requestBytesMax(
-                config.get(Setting.MAX_REQUEST_BYTES), Runtime.getRuntime().maxMemory());
+        return parsed.requestBytesMax();
     }
 
     public static int requestBytesMax(long configured, long heapBytes) {

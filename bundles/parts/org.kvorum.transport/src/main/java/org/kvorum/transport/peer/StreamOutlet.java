@@ -4,7 +4,6 @@ package org.kvorum.transport.peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ import org.slf4j.spi.LoggingEventBuilder;
 /**
  * The writing end of a stream: the response body of a request from the peer. If the connection has no room, messages wait in a bounded queue.
  *
- * <p>Small messages between two flushes are sent in one chunk.
+ * <p>Small messages between two flushes are sent in one chunk of HTTP/1.1. The chunk is a single buffer, where Netty's encoder would write three.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class StreamOutlet {
@@ -29,6 +28,12 @@ public final class StreamOutlet {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamOutlet.class);
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /** The size of a chunk has leading zeros, because its place is reserved before it is known. */
+    private static final int SIZE_DIGITS = 8;
+
+    private static final int LINE_END = ('\r' << 8) | '\n';
+    private static final int HEAD_BYTES = SIZE_DIGITS + Short.BYTES;
 
     /** The result of offering a message. */
     enum Offer {
@@ -55,7 +60,7 @@ public final class StreamOutlet {
         this.activity = activity;
     }
 
-    /** Uses this connection from now on. Its response head must be written already. Closes the previous connection; queued messages go to the new one. */
+    /** Uses this connection from now on. Its response head must be written already, and its HTTP encoder removed. Closes the previous connection; queued messages go to the new one. */
     public void attach(Channel channel) {
         var before = attachment;
         var attached = new Attachment(channel, kind.newEncoder());
@@ -166,6 +171,15 @@ public final class StreamOutlet {
         return bytes;
     }
 
+    /** Returns the eight hexadecimal digits of a number, as ASCII in big-endian order. */
+    private static long hexDigits(int number) {
+        long digits = 0;
+        for (int i = SIZE_DIGITS - 1; 0 <= i; i--) {
+            digits = (digits << Byte.SIZE) | Character.forDigit((number >>> (4 * i)) & 0xf, 16);
+        }
+        return digits;
+    }
+
     /** One connection and the state of its frames. */
     private final class Attachment {
         private final Channel channel;
@@ -173,6 +187,7 @@ public final class StreamOutlet {
         private @Nullable ByteBuf chunk;
         private @Nullable ChannelFuture lastHeartbeat;
         private long lastHeartbeatNanos;
+        private boolean unflushed;
 
         Attachment(Channel channel, StreamEncoder encoder) {
             this.channel = channel;
@@ -192,7 +207,10 @@ public final class StreamOutlet {
 
         void flush() {
             push();
-            channel.flush();
+            if (unflushed) {
+                unflushed = false;
+                channel.flush();
+            }
         }
 
         void heartbeat() {
@@ -207,7 +225,7 @@ public final class StreamOutlet {
             encoder.heartbeat(chunk(64));
             lastHeartbeat = push();
             lastHeartbeatNanos = now;
-            channel.flush();
+            flush();
         }
 
         void close() {
@@ -224,7 +242,7 @@ public final class StreamOutlet {
 
         private ByteBuf chunk(int room) {
             if (chunk == null) {
-                chunk = channel.alloc().directBuffer(Math.max(room, 256));
+                chunk = channel.alloc().directBuffer(Math.max(room, 256)).writerIndex(HEAD_BYTES);
             }
             return chunk;
         }
@@ -235,8 +253,12 @@ public final class StreamOutlet {
                 return null;
             }
             chunk = null;
-            local.traffic().sent(peerId, full.readableBytes());
-            return channel.write(new DefaultHttpContent(full));
+            int size = full.readableBytes() - HEAD_BYTES;
+            local.traffic().sent(peerId, size);
+            unflushed = true;
+            return channel.write(full.setLong(0, hexDigits(size))
+                    .setShort(SIZE_DIGITS, LINE_END)
+                    .writeShort(LINE_END));
         }
     }
 }

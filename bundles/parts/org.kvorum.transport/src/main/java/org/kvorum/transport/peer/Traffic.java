@@ -132,7 +132,17 @@ public final class Traffic {
     }
 
     void sent(long peer, long bytes) {
-        sentTo.computeIfAbsent(peer, id -> sentBytes.with(Long.toHexString(id))).add((double) bytes);
+        series(sentTo, sentBytes, peer).add((double) bytes);
+    }
+
+    private static Metrics.Counter.CounterSeries series(
+            Map<Long, Metrics.Counter.CounterSeries> known, Metrics.Counter counter, long peer) {
+        var series = known.get(peer);
+        if (series == null) {
+            series = counter.with(Long.toHexString(peer));
+            known.put(peer, series);
+        }
+        return series;
     }
 
     void sendFailed(long peer) {
@@ -141,9 +151,7 @@ public final class Traffic {
 
     /** Counts bytes from a peer. */
     public void received(long peer, long bytes) {
-        receivedFrom
-                .computeIfAbsent(peer, id -> receivedBytes.with(Long.toHexString(id)))
-                .add((double) bytes);
+        series(receivedFrom, receivedBytes, peer).add((double) bytes);
     }
 
     /** Counts a message from a peer that was dropped. */

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -193,6 +194,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             }
             outlet = to;
             channel.writeAndFlush(head);
+            var codec = channel.pipeline().get(HttpServerCodec.class);
+            if (codec != null) {
+                // the outlet encodes its chunks itself
+                codec.removeOutboundHandler();
+            }
             to.attach(channel);
         }
 
