@@ -331,7 +331,8 @@ final class CompareCommands {
                 names = "--rate",
                 paramLabel = "N",
                 defaultValue = "2000",
-                description = "Requests a second. Default: ${DEFAULT-VALUE}")
+                description =
+                        "Requests a second. With 0, 1,000 clients make as many as they can, which shows when a server reaches its full speed. Default: ${DEFAULT-VALUE}")
         private int rate;
 
         @Option(

@@ -22,7 +22,7 @@ import org.kvorum.bench.load.Values;
  * Measures how fast a server is immediately after its start, or a cluster after the loss of its leader: a fixed rate of requests begins with the first answer.
  * The data is there already, because a server that has just written it would not be cold.
  *
- * @param ratePerSecond requests a second
+ * @param ratePerSecond requests a second; 0 for as many as 1,000 clients can make
  * @param duration of the load after each start
  * @param valueBytes size of each value
  * @param idleBefore how long the servers are left without requests after their first answer
@@ -31,17 +31,20 @@ import org.kvorum.bench.load.Values;
  */
 public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duration idleBefore, Duration leaderFor) {
 
+    static final Metric THROUGHPUT = new Metric("ops/s", 0);
     static final Metric P50 = new Metric("p50 ms", 1);
     static final Metric P99 = new Metric("p99 ms", 1);
     private static final Metric LONGEST = new Metric("longest ms", 0);
     private static final Metric CPU = new Metric("CPU µs/op", 0);
 
     private static final int CONNECTIONS = 10;
+    private static final int FULL_LOAD_CONNECTIONS = 100;
+    private static final int FULL_LOAD_CLIENTS = 1000;
     private static final int FIRST_SECONDS = 5;
     private static final Keys KEYS = new Keys("cold/", 10_000);
 
     Measurements measurements() {
-        return new Measurements("load", List.of(P50, P99, LONGEST, CPU));
+        return new Measurements("load", List.of(THROUGHPUT, P50, P99, LONGEST, CPU));
     }
 
     /** Returns the name of the row for one second of a load, counted from 1. */
@@ -73,22 +76,27 @@ public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duratio
 
     private Result run(Load load, Duration time, List<InetSocketAddress> servers, Cluster cluster, Narrator narrator)
             throws IOException, InterruptedException {
-        try (Engine engine = Engine.open(servers, CONNECTIONS, 1, cluster::usage, narrator)) {
+        boolean full = ratePerSecond == 0;
+        try (Engine engine =
+                Engine.open(servers, full ? FULL_LOAD_CONNECTIONS : CONNECTIONS, 1, cluster::usage, narrator)) {
             // As many clients as requests a second, so that a server may stop for a second.
-            Result result = engine.run(load, new Plan(ratePerSecond, Duration.ZERO, time, 0, ratePerSecond, 1));
+            int clients = full ? FULL_LOAD_CLIENTS : ratePerSecond;
+            Result result = engine.run(load, new Plan(clients, Duration.ZERO, time, 0, ratePerSecond, 1));
             narrator.finished(load.name(), result);
             return result;
         }
     }
 
-    /** Adds a row for the first seconds together, and one for each second. */
-    static void add(Result result, ServerKind kind, Measurements measurements) {
+    /** Adds a row for the first seconds together, and one for each complete second. */
+    void add(Result result, ServerKind kind, Measurements measurements) {
         Map<Metric, Double> whole = values(firstSeconds(result));
         result.serverCpuMicrosPerOperation().ifPresent(cpu -> whole.put(CPU, cpu));
         measurements.add(result.load() + ", first " + FIRST_SECONDS + " s", kind.name(), whole);
         List<Histogram> seconds = result.bySecond();
-        for (int second = 0; second < seconds.size() && seconds.get(second).getTotalCount() > 0; second++) {
-            measurements.add(row(result.load(), second + 1), kind.name(), values(seconds.get(second)));
+        for (int second = 0; second < Math.min(seconds.size(), duration.toSeconds()); second++) {
+            Map<Metric, Double> values = values(seconds.get(second));
+            values.put(THROUGHPUT, (double) seconds.get(second).getTotalCount());
+            measurements.add(row(result.load(), second + 1), kind.name(), values);
         }
     }
 

@@ -263,7 +263,7 @@ public final class Comparison {
     }
 
     private void cold(Cold cold, ServerKind kind, Measurements measurements) throws IOException, InterruptedException {
-        withNewCluster(kind, cluster -> cold.run(cluster, narrator, result -> Cold.add(result, kind, measurements)));
+        withNewCluster(kind, cluster -> cold.run(cluster, narrator, result -> cold.add(result, kind, measurements)));
     }
 
     /** Counts the bytes that each server allocates for a request. */

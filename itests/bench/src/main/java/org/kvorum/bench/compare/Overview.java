@@ -18,7 +18,6 @@ import org.kvorum.bench.load.Result;
  */
 public record Overview(Cold cold, List<String> warm) {
 
-    private static final Metric THROUGHPUT = new Metric("ops/s", 0);
     private static final Metric CPU = new Metric("CPU µs/op", 0);
     private static final Metric RSS = new Metric("RSS MB", 0);
     private static final Duration IDLE = Duration.ofSeconds(10);
@@ -29,7 +28,7 @@ public record Overview(Cold cold, List<String> warm) {
     }
 
     Measurements measurements() {
-        return new Measurements("what", List.of(THROUGHPUT, Cold.P50, Cold.P99, CPU, RSS));
+        return new Measurements("what", List.of(Cold.THROUGHPUT, Cold.P50, Cold.P99, CPU, RSS));
     }
 
     void run(Cluster cluster, Loads loads, Measurements measurements, Narrator narrator)
@@ -57,7 +56,7 @@ public record Overview(Cold cold, List<String> warm) {
 
     private static Map<Metric, Double> values(Result result, Histogram latencies) {
         Map<Metric, Double> values = new LinkedHashMap<>();
-        values.put(THROUGHPUT, result.perSecond());
+        values.put(Cold.THROUGHPUT, result.perSecond());
         values.put(Cold.P50, latencies.getValueAtPercentile(50) / 1e6);
         values.put(Cold.P99, latencies.getValueAtPercentile(99) / 1e6);
         result.serverCpuMicrosPerOperation().ifPresent(cpu -> values.put(CPU, cpu));
