@@ -208,7 +208,7 @@
                 <configuration>
                   <target>
                     <exec executable="${project.basedir}/base" failonerror="true">
-                      <arg value="${java.home}"/>
+                      <arg value="${kvorum.home}"/>
                       <arg value="${project.build.outputTimestamp}"/>
                       <arg value="${project.build.directory}/base.tar"/>
                     </exec>

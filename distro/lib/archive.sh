@@ -3,7 +3,7 @@
 # a rehearsal, a process that starts, serves some requests and exits:
 #   classes   parsed and verified classes (class-data sharing). The first start creates it.
 #   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled during the
-#             start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that.
+#             start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The image has one in lib/trained.
 # docs/decisions/0010-compile-during-the-start.md has the reasons for the options.
 
 # Runs Java with these options for the folder $scratch. It runs in the background, so that this script can handle signals.
@@ -38,9 +38,11 @@ create_trained() {
         mv -f "$scratch/early-classes" "$cache/early-classes"
 }
 
-# Returns whether the archive of a kind can be used, and sets state. An archive contains the paths of the jars.
+# Returns whether the archive of a kind can be used, and sets state. An archive contains the paths of the jars. It is code, so the
+# folder of another user is not trusted.
 has() {
     state=
+    [ -O "$cache" ] || return
     [ ! -r "$cache/$1.state" ] || read -r state <"$cache/$1.state"
     [ "$state" = "$home" ] && [ -r "$cache/$1.archive" ]
 }
@@ -48,7 +50,7 @@ has() {
 # Creates the archive of a kind, if it is missing. Other members that start at the same time do not wait for it.
 provide() {
     kind=$1
-    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -w "$cache" ]; then
+    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -O "$cache" ] || [ ! -w "$cache" ]; then
         return
     fi
     # remove the lock and the files of a process that was killed
@@ -87,14 +89,19 @@ suits_trained() {
     esac
 }
 
-if suits_trained && [ "$KVORUM_ARCHIVE" = only ]; then
-    provide trained 'preparing fast starts, which takes up to a minute'
+if suits_trained; then
+    if [ -r "$home/lib/trained/${cache##*/}/trained.archive" ]; then
+        trained=$home/lib/trained/${cache##*/}
+    else
+        [ "$KVORUM_ARCHIVE" != only ] || provide trained 'preparing fast starts, which takes up to a minute'
+        ! has trained || trained=$cache
+    fi
 fi
-if suits_trained && has trained; then
-    archive_option=-XX:AOTCache=$cache/trained.archive
+if [ -n "$trained" ]; then
+    archive_option=-XX:AOTCache=$trained/trained.archive
     options="$options $trained_options -XX:+AOTCompileEagerly -XX:Tier0ProfileDelayFactor=1
  -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=8000
- -XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=18 -Dkvorum.trained=true"
+ -XX:Tier2ProfileDelayFactor=1 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18"
 else
     provide classes 'preparing the first start, which takes some seconds longer than the next ones'
     ! has classes || archive_option=-XX:SharedArchiveFile=$cache/classes.archive

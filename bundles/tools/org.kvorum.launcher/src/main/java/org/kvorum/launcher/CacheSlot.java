@@ -79,6 +79,15 @@ final class CacheSlot implements AutoCloseable {
         return folder.resolve("storage");
     }
 
+    /** Returns an empty folder for temporary files. Deletes those of an earlier process. */
+    Path emptyScratch() throws IOException {
+        var scratch = folder.resolve("tmp").toAbsolutePath();
+        if (Files.exists(scratch)) {
+            delete(scratch);
+        }
+        return Files.createDirectory(scratch);
+    }
+
     /** Returns whether all bundles are installed in this slot. */
     boolean complete() {
         return Files.exists(folder.resolve(COMPLETE));

@@ -2,6 +2,7 @@
 package org.kvorum.launcher;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,8 +136,15 @@ final class Container {
         // even in the data directory, a cache belongs to one build of the distribution
         var inData = Path.of(config.get(Setting.DATA_DIR), "cache").resolve(cache.getFileName());
         var slot = CacheSlot.takeOrMake(cache.resolve(kind), inData.resolve(kind));
+        var scratch = slot.emptyScratch();
+        ensureTemporaryFolder(scratch);
+        var trained = System.getProperty("kvorum.trained", "");
+        if (!trained.isEmpty()) {
+            EarlyClasses.initialize(Path.of(trained, "early-classes"));
+        }
         var connector = isolated ? null : connector();
-        var framework = new org.apache.felix.framework.FrameworkFactory().newFramework(settings(slot), connector);
+        var framework =
+                new org.apache.felix.framework.FrameworkFactory().newFramework(settings(slot, scratch), connector);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(framework, slot), "kvorum-stop"));
         framework.init();
         var context = framework.getBundleContext();
@@ -178,6 +186,14 @@ final class Container {
         return framework;
     }
 
+    /** Replaces a temporary folder that is not writable, as in a hardened container. Netty unpacks its native libraries there. */
+    private static void ensureTemporaryFolder(Path replacement) {
+        var folder = Path.of(System.getProperty("java.io.tmpdir"));
+        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+            System.setProperty("java.io.tmpdir", replacement.toString());
+        }
+    }
+
     /**
      * Moves the objects of the start to the old generation, and returns the memory of its garbage. Otherwise the next three collections would copy them, while
      * the first clients wait.
@@ -193,7 +209,7 @@ final class Container {
         return new FlatConnector(distribution.all(), HeaderIndex.of(distribution::built, cache));
     }
 
-    private Map<String, String> settings(CacheSlot slot) {
+    private Map<String, String> settings(CacheSlot slot, Path scratch) {
         var settings = new HashMap<String, String>();
         config.values().forEach((flag, value) -> settings.put("kvorum.config." + flag, value));
         settings.put(Constants.FRAMEWORK_STORAGE, slot.storage().toString());
@@ -207,7 +223,7 @@ final class Container {
         settings.put("felix.cache.locking", "false");
         // registering URL handlers with the JDK slows down the start, and URLs here have their own
         settings.put("felix.service.urlhandlers", "false");
-        settings.putAll(platform.settings());
+        settings.putAll(platform.settings(scratch));
         return settings;
     }
 

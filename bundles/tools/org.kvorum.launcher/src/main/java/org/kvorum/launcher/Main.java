@@ -119,9 +119,6 @@ public final class Main {
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
             FailPoints.install(System.getenv());
-            if (Boolean.getBoolean("kvorum.trained")) {
-                EarlyClasses.initialize(cache().resolve("early-classes"));
-            }
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = Boolean.getBoolean("kvorum.isolated");
             // a rehearsal must not load the operator's plugins

@@ -48,8 +48,8 @@ final class Platform {
         this.plugins = plugins;
     }
 
-    /** Returns the framework properties for these bundles. */
-    Map<String, String> settings() {
+    /** Returns the framework properties for these bundles, which write their temporary files to {@code scratch}. */
+    Map<String, String> settings(Path scratch) {
         var configurations = settings.get(Setting.CONFIG_DIR);
         var watched = new ArrayList<>(plugins.folders());
         watched.add(configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations));
@@ -66,6 +66,9 @@ final class Platform {
                         .toString(),
                 "felix.fileinstall.dir",
                 String.join(",", folders),
+                // by default, each start creates folders with random names, and tries forever if that fails
+                "felix.fileinstall.tmpdir",
+                scratch.toString(),
                 "felix.fileinstall.filter",
                 filter(plugins.names()),
                 "felix.fileinstall.poll",

@@ -172,6 +172,24 @@ class ScriptTest {
                 .doesNotContain("AOT");
     }
 
+    /** As in a container with a read-only file system. */
+    @Test
+    void theCacheOfTheImageNeedsNoCacheDirectory(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, "echo \"$@\"");
+        var shipped =
+                Files.createDirectories(home.resolve("lib/trained/test-25.0.1")).toRealPath();
+        Files.writeString(shipped.resolve("trained.archive"), "made");
+        var variables =
+                Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null", "KVORUM_ARCHIVE", "");
+        assertThat(run(variables).out()).as("another JDK").contains("-jar").doesNotContain("AOT");
+
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
+        var ended = run(variables);
+
+        assertThat(ended.out()).contains("-XX:AOTCache=" + shipped, "-Dkvorum.trained=" + shipped);
+        assertThat(ended.err()).isEmpty();
+    }
+
     private static void fakeJdk(Path jdk, int version, String script) throws IOException {
         var java = Files.createDirectories(jdk.resolve("bin")).resolve("java");
         Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");

@@ -106,6 +106,27 @@ class SurroundingsTest {
                 .contains("raise the limit of file descriptors", "\"limit\":60");
     }
 
+    /** As in a container with a read-only file system. Felix File Install would try forever to create a folder, and block the other platform bundles. */
+    @Test
+    void theConsoleWorksWithoutATemporaryFolder() throws Exception {
+        var file = Files.createFile(directory.resolve("no-folder"));
+        startAfter("export KVORUM_JAVA_OPTS=-Djava.io.tmpdir=" + file);
+
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (statusOf("/console/") != 200 && System.nanoTime() < deadline) {
+            KvorumProcess.pause(Duration.ofMillis(200));
+        }
+
+        assertThat(statusOf("/console/")).isEqualTo(200);
+        assertThat(member.log()).noneMatch(line -> line.contains("could not"));
+    }
+
+    private int statusOf(String path) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports[0] + path))
+                .build();
+        return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+
     @Test
     void unusedSignalsAreIgnored() throws Exception {
         startAfter(":");

@@ -12,6 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,9 +32,7 @@ class TrainedStartTest {
     void theCodeForRequestsIsCompiledBeforeTheFirstRequest() throws Exception {
         var compilations = directory.resolve("compilations");
         try (var member = startWith("-Xlog:jit+compilation=debug:file=" + compilations)) {
-            assumeTrue(
-                    member.log().stream().anyMatch(line -> line.contains("\"java-version\":\"25")),
-                    "the cache needs JDK 25");
+            assumeTrained(member);
             var hot = hotMethods();
             int allowed = (int) (MISSING_PART_MAX * hot.size());
             long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
@@ -44,6 +45,31 @@ class TrainedStartTest {
                     .as("methods that were not compiled; if they no longer exist, run itests/bench/hot-methods")
                     .hasSizeLessThanOrEqualTo(allowed);
             assertThat(member.log()).noneMatch(line -> line.contains("could not prepare"));
+        }
+    }
+
+    /** A method of the cache needs its profile before its callers are optimized, at 50,000 calls. By default, the JVM waits for 250,000. */
+    @Test
+    void frequentRequestsAreProfiledForTheOptimizingCompiler() throws Exception {
+        var compilations = directory.resolve("compilations");
+        // without compilation in the background, the thresholds do not depend on the speed of the machine
+        try (var member = startWith("-Xbatch -Xlog:jit+compilation=debug:file=" + compilations);
+                var client =
+                        Client.builder().endpoints(member.clientUrls().get(0)).build()) {
+            assumeTrained(member);
+            var key = ByteSequence.from(new byte[] {'k'});
+            var profiled = Pattern.compile(" 3 +org.kvorum.rpc.service.KvService::range ")
+                    .asPredicate();
+            for (int round = 0; round < 45 && !profiled.test(Files.readString(compilations)); round++) {
+                Stream.generate(() -> client.getKVClient().get(key))
+                        .limit(1000)
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+
+            assertThat(profiled.test(Files.readString(compilations)))
+                    .as("compiled at tier 3 after 45,000 reads")
+                    .isTrue();
         }
     }
 
@@ -67,6 +93,12 @@ class TrainedStartTest {
             assertThat(member.log()).allMatch(line -> line.startsWith("{\"level\":"));
             assertThat(directory.resolve("stdout")).isEmptyFile();
         }
+    }
+
+    private static void assumeTrained(KvorumProcess member) {
+        assumeTrue(
+                member.log().stream().anyMatch(line -> line.contains("\"java-version\":\"25")),
+                "the cache needs JDK 25");
     }
 
     private KvorumProcess startWith(String javaOptions) {

@@ -84,9 +84,11 @@ final class Profiles {
         var duration = Duration.ofSeconds(seconds);
         loop.execute(() -> {
             try {
+                // without a temporary folder, the recording could not be ended
+                Files.delete(Files.createTempFile(RECORDING, ".jfr"));
                 execute("jfrStart", "name=" + RECORDING, "settings=profile");
                 var unused = loop.schedule(duration, () -> end(exchange));
-            } catch (JMException | RuntimeException e) {
+            } catch (JMException | IOException | RuntimeException e) {
                 recording.set(false);
                 exchange.text(500, "cannot record: " + e + "\n");
             }
