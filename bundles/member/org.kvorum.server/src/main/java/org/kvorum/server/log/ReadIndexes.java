@@ -48,6 +48,7 @@ public final class ReadIndexes {
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>((a, b) -> Long.compare(a.index(), b.index()));
     private @Nullable Round round;
 
+    private boolean retryScheduled;
     private boolean expiryScheduled;
 
     /** Whether reads wait for the applied index. Written by the loop only. */
@@ -60,6 +61,7 @@ public final class ReadIndexes {
         private final List<CompletableFuture<Void>> readers;
         private final List<Bytes> contexts = new ArrayList<>();
         private final long deadlineNanos;
+        private long retryNanos;
 
         Round(List<CompletableFuture<Void>> readers, long deadlineNanos) {
             this.readers = readers;
@@ -130,15 +132,29 @@ public final class ReadIndexes {
     private void ask(Round asked) {
         var context = Bytes.bigEndian(ids.next());
         asked.contexts.add(context);
-        loop.schedule(RETRY_INTERVAL, () -> retry(asked));
+        asked.retryNanos = ticker.nanos() + RETRY_INTERVAL.toNanos();
+        retryAfter(RETRY_INTERVAL);
         ask.accept(context);
     }
 
-    private void retry(Round asked) {
-        if (round != asked) {
+    /** All rounds share one timer. A timer for each would wake the loop as often again, and keep the answered reads in memory. */
+    private void retryAfter(Duration delay) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            loop.schedule(delay, this::retry);
+        }
+    }
+
+    private void retry() {
+        retryScheduled = false;
+        var asked = round;
+        if (asked == null) {
             return;
         }
-        if (asked.deadlineNanos - ticker.nanos() < 0) {
+        long now = ticker.nanos();
+        if (asked.retryNanos - now > 0) {
+            retryAfter(Duration.ofNanos(asked.retryNanos - now));
+        } else if (asked.deadlineNanos - now < 0) {
             slow.increment();
             LOG.atWarn()
                     .addKeyValue("timeout", Duration.ofNanos(timeoutNanos))
