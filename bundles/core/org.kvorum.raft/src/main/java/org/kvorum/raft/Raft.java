@@ -156,6 +156,7 @@ public final class Raft {
     /** Returns whether the messages tell a leader only what it was told before. */
     private boolean repeats(List<Message> messages) {
         for (var message : messages) {
+            // the equals method of a record is slow until the optimizing compiler has run
             boolean same = message instanceof Message.AppendAccepted now
                     && confirmation instanceof Message.AppendAccepted before
                     && now.index() == before.index()

@@ -66,6 +66,7 @@ public final class Observation implements CommandExecutor {
     }
 
     private Metrics.Histogram.HistogramSeries series(Command command, boolean success) {
+        // no computeIfAbsent: a capturing lambda is slow until the optimizing compiler has run
         var known = success ? succeeded : failed;
         var series = known.get(command.getClass());
         if (series == null) {

@@ -119,6 +119,7 @@ public final class RequestTimes {
     }
 
     private void observe(String type, boolean success, long nanos) {
+        // no computeIfAbsent: a capturing lambda is slow until the optimizing compiler has run
         var known = success ? succeeded : failed;
         var series = known.get(type);
         if (series == null) {

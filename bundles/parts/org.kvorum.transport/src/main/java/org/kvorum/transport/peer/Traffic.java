@@ -137,6 +137,7 @@ public final class Traffic {
 
     private static Metrics.Counter.CounterSeries series(
             Map<Long, Metrics.Counter.CounterSeries> known, Metrics.Counter counter, long peer) {
+        // no computeIfAbsent: a capturing lambda is slow until the optimizing compiler has run
         var series = known.get(peer);
         if (series == null) {
             series = counter.with(Long.toHexString(peer));
