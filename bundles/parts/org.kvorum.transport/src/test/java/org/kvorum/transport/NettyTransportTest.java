@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Snapshot;
@@ -66,6 +67,20 @@ final class NettyTransportTest {
             assertThat(b.messages.stream().filter(Message.ReadIndex.class::isInstance))
                     .containsExactlyElementsOf(others);
             assertThat(a.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void aPeerIsProbedAsSoonAsItConnects() throws IOException {
+        var metrics = new SeriesRegistry(new SystemEnvironment());
+        try (var a = Node.patient(0xa, directory, metrics);
+                var b = Node.patient(0xb, directory)) {
+            Node.connect(a, b);
+
+            Await.until("the round-trip time is known", () -> metrics.page(null)
+                    .body()
+                    .toStringUtf8()
+                    .contains("etcd_network_peer_round_trip_time_seconds_count{To=\"b\"} 1"));
         }
     }
 

@@ -117,7 +117,17 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     static Node patient(long id, Path directory) throws IOException {
-        return new Node(id, directory, Duration.ofMinutes(2), List.of());
+        return patient(id, directory, Metrics.none());
+    }
+
+    static Node patient(long id, Path directory, Metrics metrics) throws IOException {
+        return new Node(
+                id,
+                directory,
+                Duration.ofMinutes(2),
+                List.of(),
+                new NettyTransportFactory(metrics),
+                "http://127.0.0.1:0");
     }
 
     static Node advertising(long id, Path directory, String url) throws IOException {

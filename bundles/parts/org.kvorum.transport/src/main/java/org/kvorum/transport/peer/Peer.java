@@ -90,6 +90,13 @@ public final class Peer {
 
     /** Called when the peer has connected to this member. Connects to it without further delay. */
     public void cameAlive() {
+        dialSoon();
+        if (!remote) {
+            prober.probeIfNew();
+        }
+    }
+
+    private void dialSoon() {
         messagesIn.dialSoon();
         appendsIn.dialSoon();
     }
@@ -123,7 +130,7 @@ public final class Peer {
     /** Changes the URLs of the peer. */
     public void update(List<PeerUrl> changed) {
         urls.update(changed);
-        cameAlive();
+        dialSoon();
     }
 
     /** Closes all connections to the peer. */

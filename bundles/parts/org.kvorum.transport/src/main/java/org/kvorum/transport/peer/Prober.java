@@ -23,6 +23,7 @@ final class Prober {
     private final long peerId;
     private final Local local;
     private final PeerUrls urls;
+    private boolean asked;
     private boolean asking;
     private boolean closed;
     /** The round-trip time of the last successful probe. */
@@ -34,10 +35,18 @@ final class Prober {
         this.urls = urls;
     }
 
+    /** Sends the first probe early. Its code is slow the first time, and would stop the consensus while clients are served. */
+    void probeIfNew() {
+        if (!asked) {
+            probe();
+        }
+    }
+
     void probe() {
         if (asking) {
             return;
         }
+        asked = true;
         asking = true;
         long begun = local.environment().ticker().nanos();
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
