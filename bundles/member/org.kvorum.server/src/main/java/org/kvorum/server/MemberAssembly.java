@@ -187,6 +187,7 @@ final class MemberAssembly {
         this.slowDisk = new SlowDisk(LOG, ticker, options.heartbeat(), parts.metrics());
         this.logWriter = new LogWriter(
                 loops.log(),
+                loops.background(),
                 opened.wal(),
                 ticker,
                 slowDisk,

@@ -367,6 +367,11 @@ final class StoppingTest {
         }
 
         @Override
+        public void reclaim() throws IOException {
+            wal.reclaim();
+        }
+
+        @Override
         public void close() throws IOException {
             wal.close();
             throw new IOException("input/output error");

@@ -4,8 +4,11 @@ package org.kvorum.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.wal.Wal;
@@ -29,6 +32,10 @@ final class FileWal implements Wal {
     private final Disk disk;
     private final WalOptions options;
     private final SegmentLocks locks;
+
+    /** Deleted segments. The file system frees their blocks when they are closed. */
+    private final Queue<DiskFile> deleted = new ConcurrentLinkedQueue<>();
+
     private final SnapshotFiles snapshots;
     private final FrameEncoder encoder;
     private final Bytes metadata;
@@ -157,6 +164,7 @@ final class FileWal implements Wal {
             throw e;
         }
         try {
+            deleted.add(disk.openForReading(file));
             disk.delete(file);
         } finally {
             probe.releaseAll();
@@ -198,6 +206,13 @@ final class FileWal implements Wal {
     }
 
     @Override
+    public void reclaim() throws IOException {
+        for (var file = deleted.poll(); file != null; file = deleted.poll()) {
+            file.close();
+        }
+    }
+
+    @Override
     public void close() throws IOException {
         if (closed) {
             return;
@@ -209,6 +224,7 @@ final class FileWal implements Wal {
             }
         } finally {
             locks.releaseAll();
+            reclaim();
         }
     }
 

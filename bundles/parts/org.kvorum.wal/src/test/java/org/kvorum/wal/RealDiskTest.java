@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.wal.WalException;
@@ -51,6 +54,40 @@ final class RealDiskTest {
         var again = factory.open(disk, options, start);
         assertThat(again.entries()).hasSize(12);
         again.wal().close();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+    void deletedSegmentsKeepTheirSpaceUntilItIsReclaimed() throws IOException {
+        var options = new WalOptions(member.resolve("wal"), member.resolve("snap"), 8 << 10, 1, 1, true);
+        try (var wal = factory.create(disk, options, LogFixture.METADATA, List.of(), HardState.EMPTY)) {
+            for (int i = 1; i <= 40; i++) {
+                wal.append(LogFixture.entries(1, i, 1, 900), null);
+            }
+            wal.release(20);
+            assertThat(wal.purge()).isPositive().isEqualTo(deletedOpenFiles());
+            wal.reclaim();
+            assertThat(deletedOpenFiles()).isZero();
+
+            wal.release(40);
+            assertThat(wal.purge()).isPositive();
+        }
+        assertThat(deletedOpenFiles()).isZero();
+    }
+
+    private int deletedOpenFiles() throws IOException {
+        int count = 0;
+        try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+            for (var descriptor : descriptors) {
+                try {
+                    var file = Files.readSymbolicLink(descriptor);
+                    count += file.startsWith(member.toRealPath()) && !Files.exists(file) ? 1 : 0;
+                } catch (NoSuchFileException e) {
+                    // another thread has closed it
+                }
+            }
+        }
+        return count;
     }
 
     @Test

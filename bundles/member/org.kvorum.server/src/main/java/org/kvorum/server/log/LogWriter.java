@@ -21,6 +21,7 @@ import org.kvorum.raft.Snapshot;
 /** Writes the log on its own loop. Everything that arrives during one fdatasync is written and synced together afterwards. */
 public final class LogWriter {
     private final EventLoop loop;
+    private final EventLoop background;
     private final Wal wal;
     private final Ticker ticker;
     private final Consumer<List<Ready>> durable;
@@ -35,17 +36,20 @@ public final class LogWriter {
     /**
      * Creates a writer.
      *
+     * @param background frees the space of deleted segments, so that no write waits for that
      * @param durable called with the Readies that are on disk, in order
      * @param failure called if the disk fails; nothing is written after that
      */
     public LogWriter(
             EventLoop loop,
+            EventLoop background,
             Wal wal,
             Ticker ticker,
             SlowDisk slowDisk,
             Consumer<List<Ready>> durable,
             Consumer<Throwable> failure) {
         this.loop = loop;
+        this.background = background;
         this.wal = wal;
         this.ticker = ticker;
         this.durable = durable;
@@ -85,14 +89,25 @@ public final class LogWriter {
                     savedIndex = snapshot.index();
                     FailPoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT.reach();
                     wal.saveSnapshot(snapshot);
-                    wal.release(releaseIndex);
-                    wal.purge();
+                    purge(releaseIndex);
                 }
             } catch (IOException e) {
                 failure.accept(e);
                 return;
             }
             done.run();
+        });
+    }
+
+    private void purge(long releaseIndex) throws IOException {
+        wal.release(releaseIndex);
+        wal.purge();
+        background.execute(() -> {
+            try {
+                wal.reclaim();
+            } catch (IOException e) {
+                failure.accept(e);
+            }
         });
     }
 
@@ -139,8 +154,7 @@ public final class LogWriter {
             }
             FailPoint.RAFT_AFTER_SAVE.reach();
             if (received) {
-                wal.release(savedIndex);
-                wal.purge();
+                purge(savedIndex);
                 FailPoint.RAFT_AFTER_WAL_RELEASE.reach();
             }
         } catch (IOException e) {

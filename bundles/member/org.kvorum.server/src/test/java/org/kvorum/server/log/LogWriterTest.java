@@ -15,6 +15,7 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.MemoryLog;
@@ -24,11 +25,12 @@ import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 import org.slf4j.helpers.NOPLogger;
 
-/** A new commit index alone is written together with later data. */
+/** The loop of the log does no work that can wait. */
 final class LogWriterTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> calls = new ArrayList<>();
     private final MemoryLog log = new MemoryLog();
+    private final Simulation background = new Simulation(1);
     private long savedCommit;
     private final Raft raft;
     private final LogWriter writer;
@@ -38,6 +40,7 @@ final class LogWriterTest {
         raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         writer = new LogWriter(
                 recorder(EventLoop.class),
+                background.newEnvironment("member").newEventLoop("background", failure -> {}),
                 recorder(Wal.class),
                 () -> 0,
                 new SlowDisk(NOPLogger.NOP_LOGGER, () -> 0, Duration.ZERO, Metrics.none()),
@@ -118,5 +121,14 @@ final class LogWriterTest {
 
         writer.saveSnapshot(new Snapshot(2, 1, ConfState.of(List.of(1L), List.of()), Bytes.EMPTY), 0, () -> {});
         assertThat(run()).startsWith("append", "saveSnapshot");
+    }
+
+    @Test
+    void anotherLoopFreesTheSpaceOfDeletedSegments() {
+        writer.saveSnapshot(new Snapshot(2, 1, ConfState.of(List.of(1L), List.of()), Bytes.EMPTY), 0, () -> {});
+        assertThat(run()).endsWith("purge");
+
+        background.runFor(Duration.ZERO);
+        assertThat(calls).endsWith("reclaim");
     }
 }

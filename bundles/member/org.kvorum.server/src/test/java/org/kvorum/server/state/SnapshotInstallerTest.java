@@ -418,6 +418,7 @@ class SnapshotInstallerTest {
                     files,
                     new LogWriter(
                             background,
+                            background,
                             Stub.of(Wal.class, Map.of()),
                             environment.ticker(),
                             new SlowDisk(NOPLogger.NOP_LOGGER, environment.ticker(), Duration.ZERO, Metrics.none()),

@@ -205,6 +205,7 @@ final class SnapshotsTest {
                 files,
                 new LogWriter(
                         background,
+                        background,
                         wal,
                         environment.ticker(),
                         new SlowDisk(NOPLogger.NOP_LOGGER, environment.ticker(), Duration.ZERO, Metrics.none()),

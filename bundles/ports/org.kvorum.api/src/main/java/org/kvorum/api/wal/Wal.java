@@ -33,6 +33,12 @@ public interface Wal extends Closeable {
     /** Deletes unlocked segments and {@code .snap} files, except for the newest ones to keep; returns the number of deleted files. */
     int purge() throws IOException;
 
+    /**
+     * Frees the disk space of the segments that {@link #purge()} has deleted; {@link #close()} does that, too. The file system may need a tenth of a second for
+     * each. Therefore any thread may call this method, also during other calls.
+     */
+    void reclaim() throws IOException;
+
     /** Syncs and closes the log. */
     @Override
     void close() throws IOException;
