@@ -24,6 +24,11 @@ record BackendState(Buffer active, @Nullable Buffer flushing, EngineView engine,
         return value != null || flushing == null ? value : flushing.get(bucket, key, Integer.MAX_VALUE);
     }
 
+    /** Returns whether the buffers may have the key or a smaller one. */
+    boolean reachesDownTo(Bucket bucket, Bytes key) {
+        return active.reachesDownTo(bucket, key) || (flushing != null && flushing.reachesDownTo(bucket, key));
+    }
+
     /** Returns the last applied entry in the buffers, or {@code null} if they have none. */
     @Nullable
     Applied applied() {

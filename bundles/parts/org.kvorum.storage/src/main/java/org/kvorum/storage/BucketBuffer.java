@@ -98,6 +98,11 @@ final class BucketBuffer {
         return index >= 0 && arrays.sequences[index] <= upTo ? arrays.values[index] : null;
     }
 
+    /** Returns whether this buffer may have the key or a smaller one. */
+    boolean reachesDownTo(Bytes key) {
+        return versions != null || (size.getAcquire() > 0 && run.keys[0].compareTo(key) <= 0);
+    }
+
     /** Returns the records of the interval at the sequence number; for equal keys, the first source has the valid one. */
     List<Source> sources(Bytes from, Bytes to, int upTo) {
         var sources = new ArrayList<Source>(2);

@@ -120,6 +120,11 @@ final class Buffer {
         return keys == null ? 0 : keys.bytesInRun();
     }
 
+    boolean reachesDownTo(Bucket bucket, Bytes key) {
+        var buffer = find(bucket);
+        return buffer != null && buffer.reachesDownTo(key);
+    }
+
     private @Nullable BucketBuffer find(Bucket bucket) {
         for (var buffer : buckets) {
             if (buffer.bucket().equals(bucket)) {

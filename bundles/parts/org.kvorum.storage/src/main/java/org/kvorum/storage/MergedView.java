@@ -48,6 +48,11 @@ final class MergedView implements StoreView {
             StoreView.super.getAll(bucket, keys, receiver);
             return;
         }
+        if (keys.isEmpty() || !state.reachesDownTo(bucket, keys.get(keys.size() - 1))) {
+            // the usual case: only newer revisions are buffered
+            state.engine().view().getAll(bucket, keys, receiver);
+            return;
+        }
         var stored = new ArrayList<Bytes>(keys.size());
         var indexes = new int[keys.size()];
         for (int i = 0; i < indexes.length; i++) {

@@ -754,7 +754,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Returns whether the socket can take more. Hands large buffers to it. */
     private boolean hasRoom() {
         if (buffers.output.length() >= WRITE_BYTES) {
-            write();
+            flush();
         }
         var channel = context().channel();
         if (!channel.isWritable()) {

@@ -15,6 +15,9 @@ final class BboltView implements StoreView {
     /** For the leaf of a single record. Leaves are not cached: the system has them already, and most of their records are old revisions. */
     private static final ThreadLocal<byte[]> LEAF = ThreadLocal.withInitial(() -> new byte[Layout.PAGE_BYTES]);
 
+    /** For the leaves of many records. Taken out while it is used, because a receiver may read, too. */
+    private static final ThreadLocal<byte @Nullable []> BLOCK = new ThreadLocal<>();
+
     private final PageFile pages;
     private final OpenViews views;
 
@@ -43,9 +46,14 @@ final class BboltView implements StoreView {
 
     @Override
     public void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
+        var block = BLOCK.get();
+        BLOCK.set(null);
+        if (block == null || block.length < pages.meta().pageSize()) {
+            block = new byte[Math.max(TreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
+        }
         try {
             var root = keys.isEmpty() ? null : root(bucket);
-            var cursor = root == null ? null : TreeCursor.overwriting(pages, root, keys.get(0));
+            var cursor = root == null ? null : TreeCursor.overwriting(pages, root, keys.get(0), block);
             for (int i = 0; i < keys.size(); i++) {
                 receiver.accept(
                         i,
@@ -53,6 +61,7 @@ final class BboltView implements StoreView {
                                 ? cursor.leaf().value(cursor.index())
                                 : null);
             }
+            BLOCK.set(block);
         } catch (IOException e) {
             throw failure(e);
         }

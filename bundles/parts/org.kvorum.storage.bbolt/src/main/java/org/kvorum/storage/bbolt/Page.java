@@ -204,15 +204,23 @@ final class Page {
     }
 
     private static int compare(byte[] one, int start, int length, byte[] other, int otherStart, int otherLength) {
-        // Most keys are revisions, whose first eight bytes usually differ.
-        if (length >= Long.BYTES && otherLength >= Long.BYTES) {
-            long mine = (long) BIG_LONG.get(one, start);
-            long its = (long) BIG_LONG.get(other, otherStart);
+        // Most keys are revisions, which are too short for Arrays.compareUnsigned to be fast.
+        int common = Math.min(length, otherLength);
+        if (common < Long.BYTES) {
+            return Arrays.compareUnsigned(one, start, start + length, other, otherStart, otherStart + otherLength);
+        }
+        int last = common - Long.BYTES;
+        // the last eight bytes may overlap those before
+        for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
+            long mine = (long) BIG_LONG.get(one, start + at);
+            long its = (long) BIG_LONG.get(other, otherStart + at);
             if (mine != its) {
                 return Long.compareUnsigned(mine, its);
             }
+            if (at == last) {
+                return length - otherLength;
+            }
         }
-        return Arrays.compareUnsigned(one, start, start + length, other, otherStart, otherStart + otherLength);
     }
 
     /** Returns an element of a leaf. */

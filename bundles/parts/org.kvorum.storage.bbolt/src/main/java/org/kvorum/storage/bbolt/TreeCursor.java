@@ -10,7 +10,7 @@ import org.kvorum.bytes.Bytes;
 
 /** Iterates over the records of a tree. */
 final class TreeCursor {
-    private static final int BLOCK_BYTES_MAX = 64 * 1024;
+    static final int BLOCK_BYTES_MAX = 64 * 1024;
 
     private final PageFile pages;
     private final Bytes to;
@@ -25,7 +25,7 @@ final class TreeCursor {
     private int successive = 1;
 
     /** Receives all leaves, one after the other; {@code null} if each needs memory of its own, because records must stay valid. */
-    private byte @Nullable [] buffer;
+    private final byte @Nullable [] buffer;
 
     private Page leaf;
     private int index;
@@ -61,10 +61,13 @@ final class TreeCursor {
         enter(leaf.firstFrom(from));
     }
 
-    /** Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same memory. */
-    static TreeCursor overwriting(PageFile pages, Page root, Bytes from) throws IOException {
-        return new TreeCursor(
-                pages, root, from, Bytes.EMPTY, new byte[pages.meta().pageSize()]);
+    /**
+     * Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same memory.
+     *
+     * @param buffer with room for a page, and for {@link #BLOCK_BYTES_MAX}
+     */
+    static TreeCursor overwriting(PageFile pages, Page root, Bytes from, byte[] buffer) throws IOException {
+        return new TreeCursor(pages, root, from, Bytes.EMPTY, buffer);
     }
 
     private Page read(long id) throws IOException {
@@ -122,7 +125,7 @@ final class TreeCursor {
         if (end == 0 || leaf.compareKey(end - 1, key) < 0) {
             moveToLeafOf(key);
         }
-        next = leaf.firstFrom(key);
+        next = end > 0 && leaf.compareKey(0, key) >= 0 ? 0 : leaf.firstFrom(key);
         boolean found = next < end && leaf.compareKey(next, key) == 0;
         index = found ? next : next - 1;
         return found;
@@ -137,7 +140,8 @@ final class TreeCursor {
             }
         }
         if (turn != null) {
-            moveTo(turn, turn.page.childFor(key), key);
+            boolean follows = turn.page.compareKey(turn.next, key) == 0;
+            moveTo(turn, follows ? turn.next : turn.page.childFor(key), key);
         }
     }
 
@@ -182,20 +186,10 @@ final class TreeCursor {
                 // may be in the cache
                 return read(id);
             }
-            block.addAll(pages.readBlock(id, count, room(count * pages.meta().pageSize())));
+            block.addAll(pages.readBlock(
+                    id, count, buffer == null ? new byte[count * pages.meta().pageSize()] : buffer));
         }
         return block.remove();
-    }
-
-    /** Returns an array for a block of leaves: the buffer, if there is one. */
-    private byte[] room(int bytes) {
-        if (buffer == null) {
-            return new byte[bytes];
-        }
-        if (buffer.length < bytes) {
-            buffer = new byte[bytes];
-        }
-        return buffer;
     }
 
     /** Returns the leaf with the current record, which is the one at {@link #index()}. */
