@@ -211,7 +211,8 @@ final class CompareCommands {
                 "Runs loads on Kvorum and etcd alternately. Loads with 1 in the name have one client, those with 1000 have"
                         + " 1,000 clients over 100 connections; watch-fanout has 1,000 watchers on 100 streams over 10"
                         + " connections; its operations are delivered events, and its latencies are those of the last watcher. In pages-10, ten"
-                        + " clients read 1,000 keys with each request.",
+                        + " clients read 1,000 keys with each request. put-half has a fixed rate: half of what the same server reaches"
+                        + " in put-1000.",
                 "",
                 "With --members 3 the connections are spread over the members; a load whose name ends in -leader goes to the"
                         + " leader only (put-1000-leader). The columns after RSS are the resident memory of the leader and of"
@@ -223,10 +224,11 @@ final class CompareCommands {
                 names = "--loads",
                 split = ",",
                 paramLabel = "NAME",
-                description = "The loads, in this order: put-1, put-1000, range-1, range-1000, range-serializable-1000,"
-                        + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, and with --tls"
-                        + " handshake-10; any of them with -leader, and with --users also with -logins, while 100 other clients log"
-                        + " in. Default: all of these, and with several members those that are useful for a cluster")
+                description =
+                        "The loads, in this order: put-1, put-1000, put-half, range-1, range-1000, range-serializable-1000,"
+                                + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, and with --tls"
+                                + " handshake-10; any of them with -leader, and with --users also with -logins, while 100 other clients log"
+                                + " in. Default: all of these, and with several members those that are useful for a cluster")
         private List<String> names = List.of();
 
         @Option(

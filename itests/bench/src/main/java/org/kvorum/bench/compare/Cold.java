@@ -110,6 +110,9 @@ public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duratio
 
     private static Map<Metric, Double> values(Histogram latencies) {
         Map<Metric, Double> values = new LinkedHashMap<>();
+        if (latencies.getTotalCount() == 0) {
+            return values;
+        }
         values.put(P50, latencies.getValueAtPercentile(50) / 1e6);
         values.put(P99, latencies.getValueAtPercentile(99) / 1e6);
         values.put(LONGEST, latencies.getMaxValue() / 1e6);

@@ -101,6 +101,7 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         Map<String, Trial> trials = new LinkedHashMap<>();
         trials.put("put-1", one(new PutLoad(keys, values, false)));
         trials.put("put-1000", many(new PutLoad(keys, values, false)));
+        trials.put("put-half", atHalfRate(new PutLoad(keys, values, false)));
         trials.put("range-1", one(new RangeLoad(keys, values, false, true)));
         trials.put("range-1000", many(new RangeLoad(keys, values, false, true)));
         trials.put("range-serializable-1000", many(new RangeLoad(keys, values, true, true)));
@@ -149,6 +150,16 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
 
     private Trial many(Load load) {
         return (servers, usage, progress) -> run(load, MANY_CLIENTS, MANY_CONNECTIONS, servers, usage, progress);
+    }
+
+    /** Finds the throughput of a server, then sends requests at a fixed rate of half as many. */
+    private Trial atHalfRate(Load load) {
+        return (servers, usage, progress) -> {
+            double rate = many(load).run(servers, usage, progress).perSecond() / 2;
+            try (Engine engine = Engine.open(servers, MANY_CONNECTIONS, 1, usage, progress)) {
+                return engine.run(load, new Plan(MANY_CLIENTS, warmup, duration, 0, rate, 1));
+            }
+        };
     }
 
     private Result run(

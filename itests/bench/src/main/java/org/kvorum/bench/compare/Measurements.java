@@ -39,7 +39,7 @@ public final class Measurements {
         return titled;
     }
 
-    /** Returns the medians of the 99th percentiles for each second of a load on a cold server; empty if it was not measured. */
+    /** Returns the medians of the 99th percentiles for each second of a load on a cold server; NaN for a second without requests, empty if it was not measured. */
     public List<Double> latenciesBySecond(String load, String server) {
         List<Double> latencies = new ArrayList<>();
         for (int second = 1; ; second++) {
@@ -48,7 +48,9 @@ public final class Measurements {
                 return latencies;
             }
             List<Map<String, Double>> rounds = servers.getOrDefault(server, List.of());
-            Cold.P99.of(values(rounds, Cold.P99)).ifPresent(latencies::add);
+            if (!rounds.isEmpty()) {
+                latencies.add(Cold.P99.of(values(rounds, Cold.P99)).orElse(Double.NaN));
+            }
         }
     }
 
