@@ -14,6 +14,7 @@ import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
+import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Measurements;
 
 /** Draws the latency of servers in the first seconds after their start. */
@@ -42,7 +43,7 @@ final class ColdPlot {
                 .setPlotGridLinesVisible(false)
                 .setChartBackgroundColor(Color.WHITE)
                 .setLegendPosition(LegendPosition.InsideNE);
-        for (String load : List.of("put", "range")) {
+        for (String load : Cold.LOADS) {
             for (String server : servers) {
                 List<Double> latencies = seconds.latenciesBySecond(load, server);
                 List<Integer> numbers = new ArrayList<>();

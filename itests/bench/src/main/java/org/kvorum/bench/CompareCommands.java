@@ -361,6 +361,9 @@ final class CompareCommands {
                         + " Default: the load begins at once")
         private Duration idleBefore = Duration.ZERO;
 
+        @Option(names = "--loads", paramLabel = "NAME", split = ",", description = "put, range, or both. Default: both")
+        private List<String> loads = Cold.LOADS;
+
         @Option(names = "--plot", paramLabel = "FILE", description = "Also draw the latency by second as SVG")
         private @Nullable Path plot;
 
@@ -371,7 +374,11 @@ final class CompareCommands {
 
         @Override
         Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            Measurements measurements = comparison.cold(new Cold(rate, duration, VALUE_BYTES, idleBefore, leaderFor));
+            if (!Cold.LOADS.containsAll(loads)) {
+                throw new IllegalArgumentException("--loads has " + loads + ", but the loads are " + Cold.LOADS);
+            }
+            Measurements measurements =
+                    comparison.cold(new Cold(loads, rate, duration, VALUE_BYTES, idleBefore, leaderFor));
             if (plot != null) {
                 ColdPlot.write(measurements, List.of(KVORUM, ETCD), plot);
             }
@@ -415,7 +422,7 @@ final class CompareCommands {
         @Override
         Measurements measure(Comparison comparison) throws IOException, InterruptedException {
             return comparison.overview(new Overview(
-                    new Cold(RATE, COLD, VALUE_BYTES, Duration.ZERO, Duration.ZERO),
+                    new Cold(Cold.LOADS, RATE, COLD, VALUE_BYTES, Duration.ZERO, Duration.ZERO),
                     List.of("put-1000", "range-1000", "put-1")));
         }
     }

@@ -22,6 +22,7 @@ import org.kvorum.bench.load.Values;
  * Measures how fast a server is immediately after its start, or a cluster after the loss of its leader: a fixed rate of requests begins with the first answer.
  * The data is there already, because a server that has just written it would not be cold.
  *
+ * @param loads the names of the loads to run, some of {@link #LOADS}
  * @param ratePerSecond requests a second; 0 for as many as 1,000 clients can make
  * @param duration of the load after each start
  * @param valueBytes size of each value
@@ -29,7 +30,15 @@ import org.kvorum.bench.load.Values;
  * @param leaderFor how long the first leader serves all requests before it is killed, and the other members are measured; zero to measure directly after
  *     the start
  */
-public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duration idleBefore, Duration leaderFor) {
+public record Cold(
+        List<String> loads,
+        int ratePerSecond,
+        Duration duration,
+        int valueBytes,
+        Duration idleBefore,
+        Duration leaderFor) {
+    /** The names of all loads. */
+    public static final List<String> LOADS = List.of("put", "range");
 
     static final Metric THROUGHPUT = new Metric("ops/s", 0);
     static final Metric P50 = new Metric("p50 ms", 1);
@@ -52,7 +61,7 @@ public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duratio
         return load + ", second " + second;
     }
 
-    /** Writes the keys, and runs puts and reads, each after a start of its own. Stops the cluster. */
+    /** Writes the keys, and runs each load after a start of its own. Stops the cluster. */
     void run(Cluster cluster, Narrator narrator, Consumer<Result> results) throws IOException, InterruptedException {
         Values values = new Values(valueBytes, 1);
         cluster.start();
@@ -62,6 +71,9 @@ public record Cold(int ratePerSecond, Duration duration, int valueBytes, Duratio
         }
         cluster.stop();
         for (Load load : List.of(new PutLoad(KEYS, values, false), new RangeLoad(KEYS, values, false, false))) {
+            if (!loads.contains(load.name())) {
+                continue;
+            }
             cluster.start();
             cluster.awaitReady();
             Thread.sleep(idleBefore.toMillis());

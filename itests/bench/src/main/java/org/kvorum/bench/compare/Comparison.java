@@ -254,8 +254,8 @@ public final class Comparison {
     }
 
     private void warmUpGenerator(Cold cold) throws IOException, InterruptedException {
-        Cold shorter =
-                new Cold(cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes(), Duration.ZERO, Duration.ZERO);
+        Cold shorter = new Cold(
+                cold.loads(), cold.ratePerSecond(), GENERATOR_WARMUP, cold.valueBytes(), Duration.ZERO, Duration.ZERO);
         for (ServerKind kind : rounds.servers()) {
             narrator.note("warming up the load generator with " + kind.name());
             cold(shorter, kind, cold.measurements());

@@ -125,11 +125,11 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
     }
 
     private Trial some(Load load) {
-        return (servers, usage, progress) -> run(load, SOME_CLIENTS, SOME_CONNECTIONS, servers, usage, progress);
+        return trial(load, SOME_CLIENTS, SOME_CONNECTIONS, 0);
     }
 
     private Trial few(Load load) {
-        return (servers, usage, progress) -> run(load, FEW_CLIENTS, FEW_CLIENTS, servers, usage, progress);
+        return trial(load, FEW_CLIENTS, FEW_CLIENTS, 0);
     }
 
     /** Runs a load while 100 other clients log in repeatedly. */
@@ -145,34 +145,28 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
     }
 
     private Trial one(Load load) {
-        return (servers, usage, progress) -> run(load, 1, 1, servers, usage, progress);
+        return trial(load, 1, 1, 0);
     }
 
     private Trial many(Load load) {
-        return (servers, usage, progress) -> run(load, MANY_CLIENTS, MANY_CONNECTIONS, servers, usage, progress);
+        return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, 0);
     }
 
     /** Finds the throughput of a server, then sends requests at a fixed rate of half as many. */
     private Trial atHalfRate(Load load) {
         return (servers, usage, progress) -> {
             double rate = many(load).run(servers, usage, progress).perSecond() / 2;
-            try (Engine engine = Engine.open(servers, MANY_CONNECTIONS, 1, usage, progress)) {
-                return engine.run(load, new Plan(MANY_CLIENTS, warmup, duration, 0, rate, 1));
-            }
+            return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, rate).run(servers, usage, progress);
         };
     }
 
-    private Result run(
-            Load load,
-            int clients,
-            int connections,
-            List<InetSocketAddress> servers,
-            Supplier<Optional<ProcessUsage>> usage,
-            Progress progress)
-            throws IOException, InterruptedException {
-        try (Engine engine = Engine.open(servers, connections, 1, usage, progress)) {
-            return engine.run(load, new Plan(clients, warmup, duration, 0, 0, 1));
-        }
+    /** With a rate of 0, each client sends its next request as soon as it has an answer. */
+    private Trial trial(Load load, int clients, int connections, double ratePerSecond) {
+        return (servers, usage, progress) -> {
+            try (Engine engine = Engine.open(servers, connections, 1, usage, progress)) {
+                return engine.run(load, new Plan(clients, warmup, duration, 0, ratePerSecond, 1));
+            }
+        };
     }
 
     private Result fanout(List<InetSocketAddress> servers, Supplier<Optional<ProcessUsage>> usage, Progress progress)
