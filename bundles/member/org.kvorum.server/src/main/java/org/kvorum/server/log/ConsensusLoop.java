@@ -217,12 +217,13 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Returns whether this member writes entries to disk while it has followers. New proposals then wait, and go out together when the write is done. The wait
-     * costs no time: the disks of the followers are busy with the same entries.
+     * Returns whether this member writes entries to disk. New proposals then wait without waking the loop, and go out together when the write is done. The wait
+     * costs little time: this disk, and those of the followers, are busy with the same entries.
+     *
+     * <p>If the disk is stuck, only a leader that can hand over its leadership keeps waiting. Others pass the proposals to Raft, which limits their size.
      */
     private boolean isLogBusy() {
-        boolean patient = !isDiskStuck() || raft.softState().role() == RaftRole.LEADER;
-        return 0 < writing && patient && !raft.isSoleVoter();
+        return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));
     }
 
     private boolean isDiskStuck() {

@@ -45,6 +45,15 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
         return loop;
     }
 
+    private ConsensusLoop startAlone() {
+        var loop = start(1L);
+        while (!written.isEmpty() || loop.view().localReadFloor() == ConsensusLoop.NO_LOCAL_READS) {
+            acknowledge(loop);
+            simulation.runFor(TICK);
+        }
+        return loop;
+    }
+
     private void acknowledge(ConsensusLoop loop) {
         var readies = List.copyOf(written);
         written.clear();
@@ -60,12 +69,7 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
     /** Otherwise, the health checks of a lone member would succeed, because it reads without the disk. */
     @Test
     void aloneAnswersNoLinearizableReads() {
-        var loop = start(1L);
-        while (!written.isEmpty() || loop.view().localReadFloor() == ConsensusLoop.NO_LOCAL_READS) {
-            acknowledge(loop);
-            simulation.runFor(TICK);
-        }
-
+        var loop = startAlone();
         loop.propose(new UnattendedProposal(Bytes.utf8("put")));
         runTasks();
         for (int i = 0; i < 10; i++) {
@@ -82,6 +86,40 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
         runTasks();
         assertThat(loop.view().localReadFloor()).isLessThan(ConsensusLoop.NO_LOCAL_READS);
         assertThat(reads).hasSize(1);
+    }
+
+    @Test
+    void aloneCollectsProposalsDuringAWrite() {
+        var loop = startAlone();
+        proposeOneByOne(loop, 4);
+        assertThat(entriesOfEachWrite()).containsExactly(1);
+
+        acknowledge(loop);
+        assertThat(entriesOfEachWrite()).containsExactly(3);
+    }
+
+    /** Otherwise, proposals that have timed out would fill the memory. */
+    @Test
+    void aloneStopsCollectingProposals() {
+        var loop = startAlone();
+        proposeOneByOne(loop, 4);
+
+        simulation.runFor(TICK.multipliedBy(10));
+        assertThat(entriesOfEachWrite()).containsExactly(1, 3);
+    }
+
+    private void proposeOneByOne(ConsensusLoop loop, int count) {
+        for (int i = 0; i < count; i++) {
+            loop.propose(new UnattendedProposal(Bytes.utf8("put")));
+            runTasks();
+        }
+    }
+
+    private List<Integer> entriesOfEachWrite() {
+        return written.stream()
+                .map(ready -> ready.entries().size())
+                .filter(entries -> entries > 0)
+                .toList();
     }
 
     @Test
