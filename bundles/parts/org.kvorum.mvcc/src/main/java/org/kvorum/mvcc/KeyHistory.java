@@ -23,6 +23,9 @@ final class KeyHistory extends KeyEntry {
     /** The maximum number of changes in a chunk. Short chunks leave little room unused, and long ones need fewer headers. */
     static final int CHUNK = 32;
 
+    /** The first room in each chunk after the first. A key with so many changes will get more, and each larger copy prolongs the next collections of the heap. */
+    private static final int LATER_ROOM = CHUNK / 4;
+
     /** The header of a chunk: the revision from which its changes are counted. */
     private static final int BASE = 0;
 
@@ -188,7 +191,7 @@ final class KeyHistory extends KeyEntry {
             number++;
             size = 0;
             since = 0;
-            chunk = replace(number, chunk(change, 1));
+            chunk = replace(number, chunk(change, LATER_ROOM));
         } else if (HEADER + size == chunk.length) {
             chunk = replace(number, Arrays.copyOf(chunk, HEADER + Math.min(CHUNK, size * 2)));
         }
@@ -218,7 +221,10 @@ final class KeyHistory extends KeyEntry {
         // fill new arrays before readers can see them
         VarHandle.storeStoreFence();
         all[number] = chunk;
-        chunks = all;
+        // Even the same reference would make the collector search this object again.
+        if (all != chunks) {
+            chunks = all;
+        }
         return chunk;
     }
 

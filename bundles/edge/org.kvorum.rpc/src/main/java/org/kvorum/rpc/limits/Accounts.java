@@ -105,7 +105,7 @@ public final class Accounts {
         if (key.isEmpty()) {
             return null;
         }
-        var limited = limits.limitedPrefix(key);
+        var limited = limits.prefixes().isEmpty() ? null : limits.limitedPrefix(key);
         return prefixes.of(limited == null ? KeyGroup.of(key) : limited);
     }
 
