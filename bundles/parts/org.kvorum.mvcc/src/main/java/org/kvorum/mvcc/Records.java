@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -71,7 +70,10 @@ final class Records {
         if (cached != null) {
             return cached;
         }
-        var record = found(row, backend.get(Bucket.KEY, name(row)));
+        var record = backend.get(Bucket.KEY, RevisionKey.encode(row.mod(), row.sub(), false));
+        if (record == null) {
+            throw new RecordGoneException(row);
+        }
         read.offer(row.mod(), row.sub(), record);
         return record;
     }
@@ -158,36 +160,15 @@ final class Records {
             }
             return;
         }
-        var wanted = new ArrayList<Wanted>(rows.size());
-        for (int i = 0; i < rows.size(); i++) {
-            wanted.add(new Wanted(rows.get(i), i));
-        }
-        wanted.sort(Wanted::compareRevisions);
-        var names = new ArrayList<Bytes>(wanted.size());
-        wanted.forEach(one -> names.add(name(one.row)));
+        var keys = new RecordKeys(rows);
         try (var view = backend.view()) {
-            view.getAll(Bucket.KEY, names, (index, record) -> {
-                var one = wanted.get(index);
-                receiver.accept(one.place, found(one.row, record));
+            view.getAll(Bucket.KEY, keys, (index, record) -> {
+                int row = keys.row(index);
+                if (record == null) {
+                    throw new RecordGoneException(rows.get(row));
+                }
+                receiver.accept(row, record);
             });
         }
-    }
-
-    private record Wanted(KeyState row, int place) {
-        int compareRevisions(Wanted other) {
-            int order = Long.compare(row.mod(), other.row.mod());
-            return order != 0 ? order : Integer.compare(row.sub(), other.row.sub());
-        }
-    }
-
-    private static Bytes name(KeyState row) {
-        return RevisionKey.encode(row.mod(), row.sub(), false);
-    }
-
-    private static Bytes found(KeyState row, @Nullable Bytes record) {
-        if (record == null) {
-            throw new RecordGoneException(row);
-        }
-        return record;
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
 
@@ -14,7 +16,10 @@ import org.kvorum.bytes.Bytes;
  * @param tombstone whether the record is a deletion
  */
 record RevisionKey(long main, int sub, boolean tombstone) {
-    private static final int LENGTH = Long.BYTES + 1 + Long.BYTES;
+    /** The encoded length without the mark of a deletion. */
+    static final int LENGTH = Long.BYTES + 1 + Long.BYTES;
+
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte SEPARATOR = '_';
     private static final byte TOMBSTONE = 't';
 
@@ -36,12 +41,19 @@ record RevisionKey(long main, int sub, boolean tombstone) {
     }
 
     static Bytes encode(long main, int sub, boolean tombstone) {
-        var buffer = ByteBuffer.allocate(tombstone ? LENGTH + 1 : LENGTH);
-        buffer.putLong(main).put(SEPARATOR).putLong(sub);
+        var array = new byte[tombstone ? LENGTH + 1 : LENGTH];
+        write(main, sub, array, 0);
         if (tombstone) {
-            buffer.put(TOMBSTONE);
+            array[LENGTH] = TOMBSTONE;
         }
-        return Bytes.wrap(buffer.array());
+        return Bytes.wrap(array);
+    }
+
+    /** Writes the key of a put into the array. */
+    static void write(long main, int sub, byte[] target, int at) {
+        LONG.set(target, at, main);
+        target[at + Long.BYTES] = SEPARATOR;
+        LONG.set(target, at + Long.BYTES + 1, (long) sub);
     }
 
     Bytes encode() {

@@ -25,12 +25,12 @@ final class FreeList {
             return Optional.empty();
         }
         long start = id * meta.pageSize();
-        var header = Page.Header.of(pages.numbers(start, Layout.PAGE_HEADER_BYTES + Long.BYTES));
+        var header = Page.Header.of(pages.bytes(start, Layout.PAGE_HEADER_BYTES));
         long end = id + header.overflow() + 1;
         if (header.id() != id || header.flags() != Layout.FREELIST || end > meta.end()) {
             return Optional.empty();
         }
-        var room = pages.numbers(start, Math.toIntExact((end - id) * meta.pageSize()));
+        var room = Page.numbers(pages.bytes(start, Math.toIntExact((end - id) * meta.pageSize())));
         boolean large = header.count() == COUNT_MAX;
         long count = large ? room.getLong(Layout.PAGE_HEADER_BYTES) : header.count();
         room.position(Layout.PAGE_HEADER_BYTES + (large ? Long.BYTES : 0));

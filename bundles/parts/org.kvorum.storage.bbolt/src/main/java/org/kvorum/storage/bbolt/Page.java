@@ -6,6 +6,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 import org.kvorum.bytes.Bytes;
 
 /** A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order. */
@@ -28,12 +29,14 @@ final class Page {
      * @param overflow the number of pages that it uses after the first
      */
     record Header(long id, int flags, int count, long overflow) {
-        static Header of(ByteBuffer page) {
+        static Header of(Bytes page) {
+            // the count is the upper half of the same four bytes
+            long flagsAndCount = unsigned(page, Layout.FLAGS_AT);
             return new Header(
-                    page.getLong(0),
-                    Short.toUnsignedInt(page.getShort(Layout.FLAGS_AT)),
-                    Short.toUnsignedInt(page.getShort(Layout.COUNT_AT)),
-                    Integer.toUnsignedLong(page.getInt(Layout.OVERFLOW_AT)));
+                    (long) LONG.get(page.backingArray(), page.backingOffset()),
+                    (int) flagsAndCount & 0xffff,
+                    (int) (flagsAndCount >>> Short.SIZE),
+                    unsigned(page, Layout.OVERFLOW_AT));
         }
 
         /** Checks that this is the requested page, and a leaf or a branch. */
@@ -69,24 +72,29 @@ final class Page {
         return bytes.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    /** Reads a number of four bytes. A view from {@link #numbers} would cost more than all checks of a page. */
+    private static long unsigned(Bytes page, int at) {
+        Objects.checkIndex(at + Integer.BYTES - 1, page.length());
+        return Integer.toUnsignedLong((int) INT.get(page.backingArray(), page.backingOffset() + at));
+    }
+
     /**
      * Checks the table and returns the end of the last element.
      *
-     * @param numbers the page, at least up to the end of its table
+     * @param page at least up to the end of its table
      * @param room the size of the page with all its overflow pages
      */
-    static long end(ByteBuffer numbers, Header header, long room) throws Damage {
+    static long end(Bytes page, Header header, long room) throws Damage {
         boolean leaf = header.flags() == Layout.LEAF;
         long end = header.tableEnd();
         for (int i = 0; i < header.count(); i++) {
             int at = Layout.PAGE_HEADER_BYTES + i * Layout.ELEMENT_BYTES;
             int fields = leaf ? at + Integer.BYTES : at;
-            long position = Integer.toUnsignedLong(numbers.getInt(fields));
-            long keySize = Integer.toUnsignedLong(numbers.getInt(fields + 4));
-            long valueSize = leaf ? Integer.toUnsignedLong(numbers.getInt(fields + 8)) : 0;
-            if (leaf && (numbers.getInt(at) & ~Layout.BUCKET) != 0) {
-                throw new Damage(
-                        at, "element " + i + " has the unknown flags " + Integer.toHexString(numbers.getInt(at)));
+            long position = unsigned(page, fields);
+            long keySize = unsigned(page, fields + 4);
+            long valueSize = leaf ? unsigned(page, fields + 8) : 0;
+            if (leaf && (unsigned(page, at) & ~Layout.BUCKET) != 0) {
+                throw new Damage(at, "element " + i + " has the unknown flags " + Long.toHexString(unsigned(page, at)));
             }
             if (at + position != end) {
                 throw new Damage(fields, "element " + i + " lies at " + (at + position) + ", expected " + end);
@@ -125,8 +133,7 @@ final class Page {
         if (bytes.length() < Layout.PAGE_HEADER_BYTES) {
             throw new Damage(0, "it has only " + bytes.length() + " bytes");
         }
-        var numbers = numbers(bytes);
-        var header = Header.of(numbers);
+        var header = Header.of(bytes);
         header.check(0);
         if (header.flags() != Layout.LEAF) {
             throw new Damage(Layout.FLAGS_AT, "it is not a leaf");
@@ -137,7 +144,7 @@ final class Page {
         if (header.tableEnd() > bytes.length()) {
             throw new Damage(Layout.COUNT_AT, header.count() + " elements do not fit into it");
         }
-        long end = end(numbers, header, bytes.length());
+        long end = end(bytes, header, bytes.length());
         if (end != bytes.length()) {
             throw new Damage(end, "it has " + (bytes.length() - end) + " bytes too many");
         }
@@ -146,7 +153,7 @@ final class Page {
 
     /** Returns a page that this program has just encoded, without checking it. */
     static Page written(Bytes bytes) {
-        return new Page(bytes, Header.of(numbers(bytes)));
+        return new Page(bytes, Header.of(bytes));
     }
 
     /** Returns an equal page with an array of its own. */

@@ -135,7 +135,7 @@ final class PageFile {
     /** Checks a page, and reads its overflow pages as far as they are used. */
     private Page checked(long id, Bytes page) throws IOException, Damage {
         long start = id * meta.pageSize();
-        var header = Page.Header.of(Page.numbers(page));
+        var header = Page.Header.of(page);
         header.check(id);
         if (header.overflow() >= meta.end() - id) {
             throw new Damage(
@@ -146,7 +146,7 @@ final class PageFile {
             throw new Damage(Layout.COUNT_AT, header.count() + " elements do not fit into " + room + " bytes");
         }
         var bytes = extended(page, start, header.tableEnd());
-        long end = Page.end(Page.numbers(bytes), header, room);
+        long end = Page.end(bytes, header, room);
         if (end > Integer.MAX_VALUE - Long.BYTES) {
             throw new Damage(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
         }
@@ -169,9 +169,9 @@ final class PageFile {
         return id >= Layout.FIRST_PAGE && id < meta.end();
     }
 
-    /** Reads bytes of the file that contain little-endian numbers. */
-    ByteBuffer numbers(long start, int length) throws IOException {
-        return Page.numbers(extended(Bytes.EMPTY, start, length));
+    /** Reads bytes of the file without checking them. */
+    Bytes bytes(long start, int length) throws IOException {
+        return extended(Bytes.EMPTY, start, length);
     }
 
     /** Returns the bytes extended to the length by the following bytes of the file. */
