@@ -160,6 +160,11 @@ final class KeptOpen implements Environment {
         }
 
         @Override
+        public boolean isOnlyName(Path file) throws IOException {
+            return disk.isOnlyName(file);
+        }
+
+        @Override
         public void syncDirectory(Path directory) throws IOException {
             disk.syncDirectory(directory);
         }

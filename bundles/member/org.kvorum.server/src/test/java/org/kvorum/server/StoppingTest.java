@@ -367,8 +367,8 @@ final class StoppingTest {
         }
 
         @Override
-        public void reclaim() throws IOException {
-            wal.reclaim();
+        public boolean reclaim() throws IOException {
+            return wal.reclaim();
         }
 
         @Override

@@ -4,11 +4,8 @@ package org.kvorum.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.wal.Wal;
@@ -32,10 +29,7 @@ final class FileWal implements Wal {
     private final Disk disk;
     private final WalOptions options;
     private final SegmentLocks locks;
-
-    /** Deleted segments. The file system frees their blocks when they are closed. */
-    private final Queue<DiskFile> deleted = new ConcurrentLinkedQueue<>();
-
+    private final DeletedSegments deleted;
     private final SnapshotFiles snapshots;
     private final FrameEncoder encoder;
     private final Bytes metadata;
@@ -62,6 +56,7 @@ final class FileWal implements Wal {
         this.disk = disk;
         this.options = options;
         this.locks = locks;
+        this.deleted = new DeletedSegments(disk, options);
         this.snapshots = new SnapshotFiles(disk, options.snapDirectory(), options.fsync(), series);
         this.encoder = new FrameEncoder(end.crc());
         this.metadata = metadata;
@@ -164,8 +159,7 @@ final class FileWal implements Wal {
             throw e;
         }
         try {
-            deleted.add(disk.openForReading(file));
-            disk.delete(file);
+            deleted.delete(file);
         } finally {
             probe.releaseAll();
         }
@@ -206,10 +200,8 @@ final class FileWal implements Wal {
     }
 
     @Override
-    public void reclaim() throws IOException {
-        for (var file = deleted.poll(); file != null; file = deleted.poll()) {
-            file.close();
-        }
+    public boolean reclaim() throws IOException {
+        return deleted.shrink();
     }
 
     @Override
@@ -224,7 +216,7 @@ final class FileWal implements Wal {
             }
         } finally {
             locks.releaseAll();
-            reclaim();
+            deleted.close();
         }
     }
 

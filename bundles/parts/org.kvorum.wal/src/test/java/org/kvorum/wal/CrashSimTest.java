@@ -105,10 +105,15 @@ final class CrashSimTest {
         private void act() throws IOException {
             switch (random.nextInt(10)) {
                 case 0 -> saveSnapshot();
-                case 1 -> wal.purge();
+                case 1 -> purge();
                 case 2, 3, 4 -> sync();
                 default -> append();
             }
+        }
+
+        private void purge() throws IOException {
+            wal.purge();
+            wal.reclaim();
         }
 
         private void append() throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
@@ -23,6 +25,9 @@ import org.kvorum.raft.HardState;
 
 /** Tests the log on the real file system. */
 final class RealDiskTest {
+    private static final int SEGMENT_BYTES = 8 << 10;
+    private static final String FIRST_SEGMENT = "wal/0000000000000000-0000000000000000.wal";
+
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path member;
@@ -66,13 +71,51 @@ final class RealDiskTest {
             }
             wal.release(20);
             assertThat(wal.purge()).isPositive().isEqualTo(deletedOpenFiles());
-            wal.reclaim();
+            while (wal.reclaim()) {
+                assertThat(deletedOpenFiles()).isPositive();
+            }
             assertThat(deletedOpenFiles()).isZero();
 
             wal.release(40);
             assertThat(wal.purge()).isPositive();
         }
         assertThat(deletedOpenFiles()).isZero();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads a deleted file")
+    void aDeletedSegmentShrinksInSteps() throws IOException {
+        try (var wal = logWithOneFullSegment();
+                var segment = FileChannel.open(member.resolve(FIRST_SEGMENT))) {
+            long size = segment.size();
+            assertThat(wal.purge()).isOne();
+            assertThat(segment.size()).isEqualTo(size);
+
+            assertThat(wal.reclaim()).isTrue();
+            assertThat(segment.size()).isEqualTo(size - SEGMENT_BYTES / DeletedSegments.STEPS);
+        }
+    }
+
+    @Test
+    void aHardLinkKeepsTheContentOfADeletedSegment() throws IOException {
+        try (var wal = logWithOneFullSegment()) {
+            var backup = Files.createLink(member.resolve("backup"), member.resolve(FIRST_SEGMENT));
+            long size = Files.size(backup);
+
+            assertThat(wal.purge()).isOne();
+            assertThat(wal.reclaim()).isFalse();
+            assertThat(backup).hasSize(size);
+        }
+    }
+
+    /** Returns a log whose first segment can be deleted. */
+    private Wal logWithOneFullSegment() throws IOException {
+        var options = new WalOptions(member.resolve("wal"), member.resolve("snap"), SEGMENT_BYTES, 1, 1, true);
+        var wal = factory.create(disk, options, LogFixture.METADATA, List.of(), HardState.EMPTY);
+        wal.append(LogFixture.entries(1, 1, 1, SEGMENT_BYTES), null);
+        wal.append(LogFixture.entries(1, 2, 2, 10), null);
+        wal.release(3);
+        return wal;
     }
 
     private int deletedOpenFiles() throws IOException {
@@ -95,7 +138,7 @@ final class RealDiskTest {
         var options = LogFixture.options(member, 64_000_000);
         factory.create(disk, options, LogFixture.METADATA, List.of(), HardState.EMPTY)
                 .close();
-        var segment = member.resolve("wal/0000000000000000-0000000000000000.wal");
+        var segment = member.resolve(FIRST_SEGMENT);
         assertThat(Files.size(segment)).isEqualTo(64_000_000);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(segment)))
                 .isEqualTo("rw-------");

@@ -2,6 +2,7 @@
 package org.kvorum.server.log;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,8 @@ import org.kvorum.raft.Snapshot;
 
 /** Writes the log on its own loop. Everything that arrives during one fdatasync is written and synced together afterwards. */
 public final class LogWriter {
+    private static final Duration RECLAIM_PAUSE = Duration.ofMillis(50);
+
     private final EventLoop loop;
     private final EventLoop background;
     private final Wal wal;
@@ -102,13 +105,18 @@ public final class LogWriter {
     private void purge(long releaseIndex) throws IOException {
         wal.release(releaseIndex);
         wal.purge();
-        background.execute(() -> {
-            try {
-                wal.reclaim();
-            } catch (IOException e) {
-                failure.accept(e);
+        background.execute(this::reclaim);
+    }
+
+    /** Frees space in steps until none is left. Each purge adds such a series, so more steps follow if the log grows faster than one series frees it. */
+    private void reclaim() {
+        try {
+            if (wal.reclaim()) {
+                background.schedule(RECLAIM_PAUSE, this::reclaim);
             }
-        });
+        } catch (IOException e) {
+            failure.accept(e);
+        }
     }
 
     private void writeAll() {

@@ -32,6 +32,7 @@ final class LogWriterTest {
     private final MemoryLog log = new MemoryLog();
     private final Simulation background = new Simulation(1);
     private long savedCommit;
+    private int stepsToReclaim = 3;
     private final Raft raft;
     private final LogWriter writer;
 
@@ -58,6 +59,9 @@ final class LogWriterTest {
                     }
                     if (method.getName().equals("append") && arguments[1] instanceof HardState state) {
                         savedCommit = state.commit();
+                    }
+                    if (method.getName().equals("reclaim")) {
+                        return --stepsToReclaim > 0;
                     }
                     return method.getReturnType() == int.class ? 0 : null;
                 }));
@@ -124,11 +128,14 @@ final class LogWriterTest {
     }
 
     @Test
-    void anotherLoopFreesTheSpaceOfDeletedSegments() {
+    void anotherLoopFreesTheSpaceOfDeletedSegmentsWithPauses() {
         writer.saveSnapshot(new Snapshot(2, 1, ConfState.of(List.of(1L), List.of()), Bytes.EMPTY), 0, () -> {});
         assertThat(run()).endsWith("purge");
 
         background.runFor(Duration.ZERO);
-        assertThat(calls).endsWith("reclaim");
+        assertThat(calls).endsWith("purge", "reclaim");
+
+        background.runFor(Duration.ofMinutes(1));
+        assertThat(calls).endsWith("purge", "reclaim", "reclaim", "reclaim");
     }
 }

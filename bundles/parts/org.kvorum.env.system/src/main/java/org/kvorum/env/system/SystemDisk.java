@@ -82,6 +82,13 @@ final class SystemDisk implements Disk {
     }
 
     @Override
+    public boolean isOnlyName(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("unix")
+                && !Files.isSymbolicLink(file)
+                && Files.getAttribute(file, "unix:nlink").equals(1);
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         // Other systems cannot open a directory, and do not need this sync.
         if (isPosix(directory)) {

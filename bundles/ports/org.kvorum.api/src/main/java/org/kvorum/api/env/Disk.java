@@ -30,6 +30,9 @@ public interface Disk {
     /** Deletes a file, or an empty directory; nothing happens if it is missing. */
     void delete(Path path) throws IOException;
 
+    /** Returns whether the content of a file has no other name: the path is not a symbolic link, and there is no other hard link. {@code false} if unknown. */
+    boolean isOnlyName(Path file) throws IOException;
+
     /** Makes creations, renames and deletions in the directory durable. */
     void syncDirectory(Path directory) throws IOException;
 

@@ -4,7 +4,7 @@
  * {@code org.kvorum.env.system} and {@code org.kvorum.env.sim}, called by every part, on any thread unless a type says otherwise.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 @NullMarked
 package org.kvorum.api.env;
 

@@ -34,10 +34,12 @@ public interface Wal extends Closeable {
     int purge() throws IOException;
 
     /**
-     * Frees the disk space of the segments that {@link #purge()} has deleted; {@link #close()} does that, too. The file system may need a tenth of a second for
-     * each. Therefore any thread may call this method, also during other calls.
+     * Frees a small part of the segments that {@link #purge()} has deleted; {@link #close()} frees all. Some file systems delay every sync while they free
+     * space, so the caller should pause between the calls. Any thread may call this method, also during other calls.
+     *
+     * @return whether there is more to free
      */
-    void reclaim() throws IOException;
+    boolean reclaim() throws IOException;
 
     /** Syncs and closes the log. */
     @Override

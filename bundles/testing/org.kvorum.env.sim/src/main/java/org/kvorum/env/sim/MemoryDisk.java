@@ -216,6 +216,12 @@ public final class MemoryDisk implements Disk {
         }
     }
 
+    /** This disk has no links. */
+    @Override
+    public boolean isOnlyName(Path file) {
+        return true;
+    }
+
     @Override
     public synchronized void syncDirectory(Path path) throws IOException {
         step(DiskStep.SYNC_DIRECTORY, path);
