@@ -2,7 +2,6 @@
 package org.kvorum.mvcc;
 
 import java.util.AbstractList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import org.kvorum.bytes.Bytes;
@@ -11,37 +10,50 @@ import org.kvorum.bytes.Bytes;
 final class RecordKeys extends AbstractList<Bytes> implements RandomAccess {
     private static final int LENGTH = RevisionKey.LENGTH;
 
-    /** The keys in the order of the rows. */
+    // in the order of the rows
+    private final long[] revisions;
+    private final int[] subs;
     private final byte[] encoded;
 
     /** The index of the row of each key. */
     private final int[] order;
 
     RecordKeys(List<KeyState> rows) {
-        order = new int[rows.size()];
-        encoded = new byte[Math.multiplyExact(order.length, LENGTH)];
-        var revisions = new long[order.length];
-        var subs = new int[order.length];
-        boolean ascending = true;
-        for (int i = 0; i < order.length; i++) {
+        int size = rows.size();
+        revisions = new long[size];
+        subs = new int[size];
+        encoded = new byte[Math.multiplyExact(size, LENGTH)];
+        order = new int[size];
+        for (int i = 0; i < size; i++) {
             var row = rows.get(i);
-            order[i] = i;
             revisions[i] = row.mod();
             subs[i] = row.sub();
-            RevisionKey.write(revisions[i], subs[i], encoded, i * LENGTH);
-            ascending &= i == 0 || compare(revisions, subs, i - 1, i) < 0;
+            RevisionKey.write(row.mod(), row.sub(), encoded, i * LENGTH);
+            order[i] = i;
         }
-        if (!ascending) {
-            var sorted = new Integer[order.length];
-            Arrays.setAll(sorted, i -> i);
-            Arrays.sort(sorted, (one, other) -> compare(revisions, subs, one, other));
-            Arrays.setAll(order, i -> sorted[i]);
+        sort(0, size, new int[size / 2]);
+    }
+
+    /** A merge sort, which is fast if the keys were written in their order. The JDK could sort the indexes by their rows only as objects. */
+    private void sort(int from, int to, int[] left) {
+        int half = (to - from) / 2;
+        if (half == 0) {
+            return;
+        }
+        int right = from + half;
+        sort(from, right, left);
+        sort(right, to, left);
+        if (isOlder(order[right - 1], order[right])) {
+            return;
+        }
+        System.arraycopy(order, from, left, 0, half);
+        for (int taken = 0, at = from; taken < half; at++) {
+            order[at] = right < to && isOlder(order[right], left[taken]) ? order[right++] : left[taken++];
         }
     }
 
-    private static int compare(long[] revisions, int[] subs, int one, int other) {
-        int byRevision = Long.compare(revisions[one], revisions[other]);
-        return byRevision != 0 ? byRevision : Integer.compare(subs[one], subs[other]);
+    private boolean isOlder(int row, int other) {
+        return revisions[row] == revisions[other] ? subs[row] < subs[other] : revisions[row] < revisions[other];
     }
 
     /** Returns the index of the row to which the key at this index belongs. */
