@@ -47,9 +47,10 @@ record Loops(
                 readLoops(environment, failure));
     }
 
-    /** Large reads may use half of the processors, so that they do not delay everything else. */
+    /** Large reads may use half of the processors, so that they do not delay everything else; but two if there are two, because reads also wait for the disk. */
     private static List<EventLoop> readLoops(Environment environment, Consumer<Throwable> failure) {
-        int number = Math.min(Math.max(environment.processors() / 2, 1), READS_MAX);
+        int processors = environment.processors();
+        int number = Math.min(Math.max(processors / 2, Math.min(processors, 2)), READS_MAX);
         return IntStream.rangeClosed(1, number)
                 .mapToObj(i -> environment.newEventLoop("kvorum-read-" + i, failure))
                 .toList();
