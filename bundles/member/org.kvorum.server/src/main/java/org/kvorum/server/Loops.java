@@ -47,7 +47,10 @@ record Loops(
                 readLoops(environment, failure));
     }
 
-    /** Large reads may use half of the processors, so that they do not delay everything else; but two if there are two, because reads also wait for the disk. */
+    /**
+     * Large reads may use half of the processors, so that they do not delay everything else. With two or three processors, they get two loops, because a single
+     * one would halve their throughput.
+     */
     private static List<EventLoop> readLoops(Environment environment, Consumer<Throwable> failure) {
         int processors = environment.processors();
         int number = Math.min(Math.max(processors / 2, Math.min(processors, 2)), READS_MAX);
