@@ -19,6 +19,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
@@ -162,7 +163,7 @@ final class MemberAssembly {
         var listener = kept.keep(listen());
         this.loops = Loops.of(environment, listener, this::fail);
         this.readTurns = new TakingTurns(loops.reads());
-        this.opened = new Opening(parts, kept, options, loops.commit(), () -> takesPart).open();
+        this.opened = new Opening(parts, kept, options, loops.commit(), () -> takesPart, this::damaged).open();
 
         this.state = newStateMachine();
         this.permissions = new Permissions(state.auth(), state.lessor());
@@ -312,6 +313,13 @@ final class MemberAssembly {
         if (failed.compareAndSet(false, true)) {
             proposals.end(ErrorCode.STOPPED);
             failure.accept(cause);
+        }
+    }
+
+    /** Called on any thread that finds damage in the store. During the start, the exception itself refuses the start. */
+    private void damaged(DamagedStoreException damage) {
+        if (takesPart) {
+            fail(damage);
         }
     }
 

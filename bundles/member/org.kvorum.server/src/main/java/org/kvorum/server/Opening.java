@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
@@ -17,6 +18,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.wal.Wal;
@@ -49,6 +51,7 @@ final class Opening {
     private final Disk disk;
     private final EventLoop commitLoop;
     private final BooleanSupplier takesPart;
+    private final Consumer<DamagedStoreException> damage;
     private StorageEngine engine;
 
     /**
@@ -80,8 +83,16 @@ final class Opening {
     /**
      * @param kept tracks open resources, so that they can be closed if the start fails
      * @param takesPart returns, after a failed start, whether the member may have sent messages to others
+     * @param damage receives the damage that is found in the store
      */
-    Opening(Parts parts, KeptOpen kept, ServerSettings options, EventLoop commitLoop, BooleanSupplier takesPart) {
+    Opening(
+            Parts parts,
+            KeptOpen kept,
+            ServerSettings options,
+            EventLoop commitLoop,
+            BooleanSupplier takesPart,
+            Consumer<DamagedStoreException> damage) {
+        this.damage = damage;
         this.parts = parts;
         this.kept = kept;
         this.takesPart = takesPart;
@@ -147,7 +158,7 @@ final class Opening {
     }
 
     private Backend openBackend(Store store) {
-        return kept.keep(parts.backends().open(store, engine.durable(), options.backend(), commitLoop));
+        return kept.keep(parts.backends().open(store, engine.durable(), options.backend(), commitLoop, damage));
     }
 
     private Membership membership(Backend backend) {

@@ -163,7 +163,7 @@ final class MvccStore implements KvStore {
                 return TxnRun.reading(records, reads, now, series).run(request);
             } catch (RecordGoneException gone) {
                 if (published().compactRevision() == now.compactRevision()) {
-                    throw gone.lost();
+                    throw backend.damaged(gone.lost());
                 }
             }
         }
@@ -406,7 +406,7 @@ final class MvccStore implements KvStore {
 
     private void requireCompacted(long revision, RecordGoneException gone) {
         if (revision >= published().compactRevision()) {
-            throw gone.lost();
+            throw backend.damaged(gone.lost());
         }
     }
 }

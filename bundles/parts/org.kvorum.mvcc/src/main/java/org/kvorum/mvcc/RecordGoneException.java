@@ -2,7 +2,7 @@
 package org.kvorum.mvcc;
 
 import java.io.Serial;
-import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.DamagedStoreException;
 
 /** A record in the index is missing in the backend: a compaction has deleted it during the read, or the engine has lost it. */
 final class RecordGoneException extends RuntimeException {
@@ -14,9 +14,7 @@ final class RecordGoneException extends RuntimeException {
     }
 
     /** Returns the exception for the case that no compaction has deleted the record. */
-    StorageException lost() {
-        return new StorageException(
-                getMessage() + ": the engine has lost it; restore the member from a snapshot or a healthy cluster",
-                this);
+    DamagedStoreException lost() {
+        return new DamagedStoreException(getMessage() + ": the engine has lost it", this);
     }
 }

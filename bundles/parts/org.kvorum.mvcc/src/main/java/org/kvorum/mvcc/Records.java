@@ -140,7 +140,7 @@ final class Records {
             reader.read(rows, receiver);
         } catch (RecordGoneException gone) {
             long compacted = compactRevision.getAsLong();
-            throw kept < compacted ? new CompactedException(compacted) : gone.lost();
+            throw kept < compacted ? new CompactedException(compacted) : backend.damaged(gone.lost());
         }
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
@@ -145,6 +146,11 @@ final class BenchBackend implements Backend {
     @Override
     public long sizeInUseBytes() {
         return backend.sizeInUseBytes();
+    }
+
+    @Override
+    public DamagedStoreException damaged(DamagedStoreException damage) {
+        return backend.damaged(damage);
     }
 
     @Override

@@ -7,12 +7,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -28,6 +30,7 @@ public final class BufferedBackend implements Backend {
     private final BackendOptions options;
     private final EventLoop commitLoop;
     private final BackendSeries series;
+    private final Consumer<DamagedStoreException> damage;
     private final ReentrantLock engineLock = new ReentrantLock();
     private final WriteBuffers buffers;
 
@@ -45,15 +48,22 @@ public final class BufferedBackend implements Backend {
 
     /** Opens a backend that records no metrics. It closes the store. */
     public BufferedBackend(Store store, boolean durable, BackendOptions options, EventLoop commitLoop) {
-        this(store, durable, options, commitLoop, BackendSeries.none());
+        this(store, durable, options, commitLoop, BackendSeries.none(), damage -> {});
     }
 
-    BufferedBackend(Store store, boolean durable, BackendOptions options, EventLoop commitLoop, BackendSeries series) {
+    BufferedBackend(
+            Store store,
+            boolean durable,
+            BackendOptions options,
+            EventLoop commitLoop,
+            BackendSeries series,
+            Consumer<DamagedStoreException> damage) {
+        this.damage = damage;
         this.durable = durable;
         this.options = options;
         this.commitLoop = commitLoop;
         this.series = series;
-        var prepared = PreparedStore.of(new OpenStore(store, commitLoop));
+        var prepared = PreparedStore.of(new OpenStore(new ReportingStore(store, this::damaged), commitLoop));
         this.store = prepared.store();
         found = prepared.applied();
         accounts = prepared.accounts();
@@ -190,7 +200,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public Successor prepare(Store next) {
-        return PreparedStore.of(new OpenStore(next, commitLoop));
+        return PreparedStore.of(new OpenStore(new ReportingStore(next, this::damaged), commitLoop));
     }
 
     @Override
@@ -230,7 +240,7 @@ public final class BufferedBackend implements Backend {
     @Override
     public Migration migrateTo(Store target, boolean targetDurable) {
         var begun = new StoreMigration(
-                target,
+                new ReportingStore(target, this::damaged),
                 targetDurable,
                 engineLock,
                 commitLoop,
@@ -275,6 +285,12 @@ public final class BufferedBackend implements Backend {
         public void ended() {
             migration = null;
         }
+    }
+
+    @Override
+    public DamagedStoreException damaged(DamagedStoreException finding) {
+        damage.accept(finding);
+        return finding;
     }
 
     @Override
@@ -376,8 +392,10 @@ public final class BufferedBackend implements Backend {
     private StorageException fail(Throwable cause, String origin) {
         var advice =
                 origin.isEmpty() ? "" : "; if it fails there again, docs/operations.md explains how to skip an entry";
-        var failure = new StorageException(
-                "writing to the store has failed" + origin + ": " + cause.getMessage() + advice, cause);
+        var failure = cause instanceof DamagedStoreException finding
+                ? finding
+                : new StorageException(
+                        "writing to the store has failed" + origin + ": " + cause.getMessage() + advice, cause);
         var running = migration;
         buffers.end(failure);
         if (running != null) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.osgi.service.component.annotations.Component;
@@ -31,7 +33,12 @@ public final class BufferedBackendFactory implements BackendFactory {
     }
 
     @Override
-    public Backend open(Store store, boolean durable, BackendOptions options, EventLoop commitLoop) {
-        return new BufferedBackend(store, durable, options, commitLoop, series);
+    public Backend open(
+            Store store,
+            boolean durable,
+            BackendOptions options,
+            EventLoop commitLoop,
+            Consumer<DamagedStoreException> damage) {
+        return new BufferedBackend(store, durable, options, commitLoop, series, damage);
     }
 }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -208,9 +209,12 @@ final class WriteBuffers {
         return unusable == null;
     }
 
-    /** Throws the reason if the backend cannot be used. Each caller gets a new exception with its own stack trace. */
+    /** Throws the reason if the backend cannot be used. Except for damage, each caller gets a new exception with its own stack trace. */
     void checkUsable() {
         var reason = unusable;
+        if (reason instanceof DamagedStoreException) {
+            throw reason;
+        }
         if (reason != null) {
             throw new StorageException(String.valueOf(reason.getMessage()), reason);
         }

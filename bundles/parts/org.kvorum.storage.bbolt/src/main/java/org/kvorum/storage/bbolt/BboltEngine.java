@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -76,10 +78,12 @@ public final class BboltEngine implements StorageEngine {
                     "cannot open the database " + file
                             + ": permission denied; the data directory and all files in it must belong to the user of this process",
                     e);
+        } catch (SnapshotException e) {
+            throw new DamagedStoreException("cannot open the database " + e.getMessage(), e);
         } catch (IOException e) {
             throw new StorageException(
                     "cannot open the database " + file + " (" + e.getMessage()
-                            + "): if it is damaged, restore the member from a snapshot, or remove it from the cluster and add it anew",
+                            + "): check that its disk works and has free space",
                     e);
         }
     }

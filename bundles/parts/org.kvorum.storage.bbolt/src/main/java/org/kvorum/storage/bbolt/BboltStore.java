@@ -9,7 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
+import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -259,6 +261,9 @@ final class BboltStore implements Store {
     }
 
     private StorageException failure(String what, Exception cause) {
+        if (cause instanceof SnapshotException) {
+            return new DamagedStoreException(String.valueOf(cause.getMessage()), cause);
+        }
         return new StorageException(
                 "cannot " + what + " the database " + path + " (" + cause.getMessage()
                         + "): check that its disk works and has free space, then restart the member",

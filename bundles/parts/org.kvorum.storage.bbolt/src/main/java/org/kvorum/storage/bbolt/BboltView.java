@@ -4,8 +4,10 @@ package org.kvorum.storage.bbolt;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
@@ -97,6 +99,9 @@ final class BboltView implements StoreView {
     }
 
     StorageException failure(IOException cause) {
+        if (cause instanceof SnapshotException) {
+            return new DamagedStoreException(String.valueOf(cause.getMessage()), cause);
+        }
         return new StorageException(
                 "cannot read the database: " + cause.getMessage()
                         + "; check that its disk works, then restart the member",

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.mvstore;
 
+import java.io.EOFException;
 import java.util.HashMap;
 import java.util.Map;
+import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.RootReference;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -156,10 +159,23 @@ final class MvStore implements Store {
     }
 
     StorageException failure(String what, MVStoreException cause) {
+        if (isDamage(cause)) {
+            return new DamagedStoreException(
+                    "cannot " + what + " the store " + file.getFileName() + " (" + cause.getMessage() + ")", cause);
+        }
         return new StorageException(
                 "cannot " + what + " the store " + file.getFileName() + " (" + cause.getMessage()
                         + "): check that its disk works and has free space, then restart the member",
                 cause);
+    }
+
+    /** Returns whether MVStore has read something invalid, as opposed to a failure of the disk or a closed store. */
+    static boolean isDamage(MVStoreException failure) {
+        return switch (failure.getErrorCode()) {
+            case DataUtils.ERROR_FILE_CORRUPT, DataUtils.ERROR_CHUNK_NOT_FOUND, DataUtils.ERROR_BLOCK_NOT_FOUND -> true;
+            case DataUtils.ERROR_READING_FAILED -> failure.getCause() instanceof EOFException;
+            default -> failure.getCause() instanceof MVStoreException cause && isDamage(cause);
+        };
     }
 
     private void write(WriteBatch.Write write) {

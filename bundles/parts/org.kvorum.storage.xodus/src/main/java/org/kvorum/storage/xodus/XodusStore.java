@@ -10,8 +10,10 @@ import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
+import jetbrains.exodus.log.DataCorruptionException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -170,6 +172,10 @@ final class XodusStore implements Store {
     }
 
     StorageException failure(String what, RuntimeException cause) {
+        if (cause instanceof DataCorruptionException) {
+            return new DamagedStoreException(
+                    "cannot " + what + " the store in " + environment.getLocation() + " (" + cause + ")", cause);
+        }
         var reason = cause instanceof ExodusException && cause.getCause() != null ? cause.getCause() : cause;
         return new StorageException(
                 "cannot " + what + " the store in " + environment.getLocation() + " (" + reason

@@ -101,6 +101,9 @@ public interface Backend extends AutoCloseable {
         throw new UnsupportedOperationException("this backend cannot change its store");
     }
 
+    /** Reports damage that the caller has found in the records to the callback of {@link BackendFactory#open}, and returns the exception to be thrown. */
+    DamagedStoreException damaged(DamagedStoreException damage);
+
     /** Returns whether the current engine is durable; a migration may change it. */
     boolean durable();
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.storage;
 
+import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
@@ -19,6 +20,18 @@ public interface BackendFactory {
      *
      * @param durable whether the engine of the store is durable
      * @param commitLoop writes the batches to the store; may block; the caller owns it and closes it after the backend
+     * @param damage receives each damage that is found in this store or one that replaces it, before the exception is thrown. Called
+     *     on the thread that has found it, possibly by several at once; must not block
      */
-    Backend open(Store store, boolean durable, BackendOptions options, EventLoop commitLoop);
+    Backend open(
+            Store store,
+            boolean durable,
+            BackendOptions options,
+            EventLoop commitLoop,
+            Consumer<DamagedStoreException> damage);
+
+    /** Opens a backend that reports damage only to the caller that finds it. */
+    default Backend open(Store store, boolean durable, BackendOptions options, EventLoop commitLoop) {
+        return open(store, durable, options, commitLoop, damage -> {});
+    }
 }

@@ -4,7 +4,7 @@ package org.kvorum.api.storage;
 import java.io.Serial;
 
 /** A store cannot be opened, read or written. The message gives the problem, the place and what to do. */
-public final class StorageException extends RuntimeException {
+public sealed class StorageException extends RuntimeException permits DamagedStoreException {
     @Serial
     private static final long serialVersionUID = 1;
 

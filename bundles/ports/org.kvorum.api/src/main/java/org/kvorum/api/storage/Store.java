@@ -6,6 +6,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * An open store: ordered buckets, one writer, many snapshot readers. Only one thread at a time calls {@link #write}, {@link #reclaim} and {@link #close}; all
  * other methods must be thread-safe.
+ *
+ * <p>A store, its views and their cursors throw {@link DamagedStoreException} if the files do not hold what was written, and {@link StorageException} for
+ * other failures.
  */
 @ConsumerType
 public interface Store extends AutoCloseable {

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.storage;
+
+import java.io.Serial;
+
+/**
+ * A store has returned, or was about to return, something else than was written to it. Unlike a full or failing disk, this does not end with a restart: the
+ * data of the member must be replaced.
+ */
+public final class DamagedStoreException extends StorageException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    private static final String REMEDY =
+            "; the data of this member is damaged: remove the member from the cluster and add it anew with an empty data directory, or restore the cluster from a snapshot";
+
+    /** @param finding the damage and its place; the message adds what to do */
+    public DamagedStoreException(String finding) {
+        super(finding + REMEDY);
+    }
+
+    /** @param finding the damage and its place; the message adds what to do */
+    public DamagedStoreException(String finding, Throwable cause) {
+        super(finding + REMEDY, cause);
+    }
+}
