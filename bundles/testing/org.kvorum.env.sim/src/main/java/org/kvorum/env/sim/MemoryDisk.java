@@ -90,6 +90,85 @@ public final class MemoryDisk implements Disk {
         changesLeft = changes;
     }
 
+    /** Simulates a power failure at once. Called from the hook, it prevents the step. */
+    public synchronized void cutPower() {
+        powerOff = true;
+    }
+
+    /**
+     * Gives up the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and later syncs succeed without writing it. It is
+     * gone when the process ends.
+     */
+    public synchronized void abandonUnsynced(Path file) {
+        if (find(file) instanceof SectorFile content) {
+            content.abandonUnsynced();
+        }
+    }
+
+    /** Returns the paths of all files, sorted. Not a step. */
+    public synchronized List<Path> files() {
+        var files = new TreeMap<Path, SectorFile>();
+        collect(root, absolute(Path.of("/")), files);
+        return List.copyOf(files.keySet());
+    }
+
+    private static void collect(Directory directory, Path path, Map<Path, SectorFile> files) {
+        directory.children.forEach((name, child) -> {
+            if (child instanceof Directory inner) {
+                collect(inner, path.resolve(name), files);
+            } else if (child instanceof SectorFile file) {
+                files.put(path.resolve(name), file);
+            }
+        });
+    }
+
+    /** Returns a copy of the content of a file; {@code null} if there is no such file. Not a step. */
+    public synchronized byte @Nullable [] contentOf(Path file) {
+        if (!(find(file) instanceof SectorFile content)) {
+            return null;
+        }
+        var bytes = ByteBuffer.allocate(Math.toIntExact(content.size()));
+        content.read(bytes, 0);
+        return bytes.array();
+    }
+
+    /** Returns the size of a file; 0 if there is no such file. Not a step. */
+    public synchronized long sizeOf(Path file) {
+        return find(file) instanceof SectorFile content ? content.size() : 0;
+    }
+
+    /**
+     * Changes a file behind the back of the process, at once and durably, as a bad disk or an operator does. Creates the file and its directories if they are
+     * missing. Not a step.
+     *
+     * @param content the new content; {@code null} deletes the file
+     */
+    public synchronized void setContent(Path file, byte @Nullable [] content) {
+        var directory = root;
+        var path = absolute(file);
+        for (int i = 0; i < path.getNameCount() - 1; i++) {
+            var name = path.getName(i).toString();
+            var inner = directory.children.get(name) instanceof Directory found ? found : new Directory();
+            linkDurably(new Link(directory, name, inner));
+            directory = inner;
+        }
+        SectorFile changed = null;
+        if (content != null) {
+            changed = find(file) instanceof SectorFile found ? found : new SectorFile();
+            changed.resize(0);
+            changed.write(ByteBuffer.wrap(content), 0, Long.MAX_VALUE);
+            changed.sync();
+        }
+        linkDurably(new Link(directory, name(file), changed));
+    }
+
+    private void linkDurably(Link link) {
+        if (link.directory().children.get(link.name()) != link.node()) {
+            change(List.of(link));
+            syncNames(link.directory());
+        }
+    }
+
     /** Returns whether the power has failed, so that {@link #crash} must be called. */
     public synchronized boolean isPowerOff() {
         return powerOff;
@@ -113,6 +192,9 @@ public final class MemoryDisk implements Disk {
     synchronized void forgetProcess() {
         powerCycle++;
         locked.clear();
+        var files = new TreeMap<Path, SectorFile>();
+        collect(root, Path.of("/"), files);
+        files.values().forEach(SectorFile::dropAbandoned);
     }
 
     private static void settle(Directory directory, RandomGenerator random, Map<Object, Boolean> done) {
@@ -228,6 +310,10 @@ public final class MemoryDisk implements Disk {
         if (!(find(path) instanceof Directory directory)) {
             throw new NoSuchFileException(path.toString());
         }
+        syncNames(directory);
+    }
+
+    private void syncNames(Directory directory) {
         journal.removeIf(change -> {
             boolean here = change.stream().anyMatch(link -> link.directory() == directory);
             if (here) {
@@ -265,6 +351,9 @@ public final class MemoryDisk implements Disk {
             throw new PowerFailure();
         }
         hook.before(step, path);
+        if (powerOff) {
+            throw new PowerFailure();
+        }
     }
 
     private @Nullable Object find(Path path) {

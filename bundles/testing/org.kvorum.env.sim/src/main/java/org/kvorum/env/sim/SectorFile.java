@@ -14,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class SectorFile {
     static final int SECTOR_BYTES = 512;
 
+    private static final byte[] ZEROS = new byte[SECTOR_BYTES];
+
     private final TreeMap<Long, byte[]> seen = new TreeMap<>();
     private final Map<Long, byte[]> durable = new HashMap<>();
     /** The sectors that may differ between both; sorted, so that each run of a seed is the same. */
     private final Set<Long> dirty = new TreeSet<>();
+
+    /** The sectors that a failed sync has given up: programs still see them, but no later sync writes them. */
+    private final Set<Long> abandoned = new TreeSet<>();
 
     private long size;
     private long durableSize;
@@ -41,7 +46,7 @@ final class SectorFile {
         while (rest > 0) {
             int from = (int) (at % SECTOR_BYTES);
             int length = Math.min(rest, SECTOR_BYTES - from);
-            target.put(seen.getOrDefault(at / SECTOR_BYTES, new byte[SECTOR_BYTES]), from, length);
+            target.put(seen.getOrDefault(at / SECTOR_BYTES, ZEROS), from, length);
             at += length;
             rest -= length;
         }
@@ -90,12 +95,27 @@ final class SectorFile {
         for (long number : dirty) {
             settle(number, true);
         }
+        abandoned.removeAll(dirty);
         dirty.clear();
         durableSize = size;
     }
 
+    void abandonUnsynced() {
+        abandoned.addAll(dirty);
+        dirty.clear();
+    }
+
+    /** Shows the sectors that a failed sync has given up as they are on the disk. */
+    void dropAbandoned() {
+        abandoned.removeAll(dirty);
+        abandoned.forEach(number -> settle(number, false));
+        abandoned.clear();
+        seen.tailMap((size + SECTOR_BYTES - 1) / SECTOR_BYTES).clear();
+    }
+
     /** Loses all unsynced data, or a random part of it: each sector separately, and the size. */
     void crash(RandomGenerator random) {
+        dropAbandoned();
         boolean allLost = random.nextInt(4) == 0;
         for (long number : dirty) {
             settle(number, !allLost && random.nextBoolean());

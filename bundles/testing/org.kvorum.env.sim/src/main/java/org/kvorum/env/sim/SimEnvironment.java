@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
@@ -23,6 +24,9 @@ public final class SimEnvironment implements Environment {
     private final MemoryDisk disk = new MemoryDisk();
     private final List<SimEventLoop> loops = new ArrayList<>();
     private Duration wallClockOffset = Duration.ZERO;
+    private long tickerOrigin;
+    private double clockRate = 1;
+    private ToLongFunction<String> taskNanos = loop -> 0;
 
     SimEnvironment(Simulation simulation, String name, RandomGenerator random) {
         this.simulation = simulation;
@@ -32,12 +36,30 @@ public final class SimEnvironment implements Environment {
 
     @Override
     public InstantSource clock() {
-        return () -> BEGINNING.plus(wallClockOffset).plusNanos(simulation.nanos());
+        return () -> BEGINNING.plus(wallClockOffset).plusNanos(elapsed());
     }
 
     @Override
     public Ticker ticker() {
-        return simulation::nanos;
+        return () -> tickerOrigin + elapsed();
+    }
+
+    /** Returns the time since the start of the simulation, as this machine measures it. */
+    private long elapsed() {
+        return (long) (simulation.nanos() * clockRate);
+    }
+
+    /** Returns the virtual time in which the clocks of this machine advance by at least this much. */
+    long virtualNanos(long ownNanos) {
+        return clockRate == 1 || ownNanos == 0 ? ownNanos : (long) (ownNanos / clockRate + 2);
+    }
+
+    long taskNanos(String loopName) {
+        return taskNanos.applyAsLong(loopName);
+    }
+
+    String name() {
+        return name;
     }
 
     @Override
@@ -57,7 +79,7 @@ public final class SimEnvironment implements Environment {
 
     @Override
     public EventLoop newEventLoop(String loopName, Consumer<Throwable> failure) {
-        var loop = new SimEventLoop(simulation, name + "/" + loopName, failure);
+        var loop = new SimEventLoop(simulation, this, loopName, failure);
         loops.add(loop);
         simulation.add(loop);
         return loop;
@@ -66,6 +88,39 @@ public final class SimEnvironment implements Environment {
     /** Sets the difference between the wall clock and the virtual time; the monotonic clock does not change. */
     public void setWallClockOffset(Duration offset) {
         wallClockOffset = offset;
+    }
+
+    /**
+     * Gives the machine clocks of its own. Call it before the first loop is created.
+     *
+     * @param origin the value of the monotonic clock at the start of the simulation
+     * @param rate the speed of both clocks and of all timers; 1 is the speed of the virtual time
+     */
+    public void setClocks(long origin, double rate) {
+        tickerOrigin = origin;
+        clockRate = rate;
+    }
+
+    /** Sets a function that returns, for the name of a loop, how many nanoseconds the loop stays busy after the task that it has just run. */
+    public void setTaskTime(ToLongFunction<String> nanos) {
+        taskNanos = nanos;
+    }
+
+    /** Returns the names of the loops of the process, in the order of their creation. */
+    public List<String> loopNames() {
+        return loops.stream().map(SimEventLoop::ownName).toList();
+    }
+
+    /** Returns whether the caller is a task of one of this machine's loops. */
+    public boolean inLoop() {
+        var current = simulation.current();
+        return current != null && current.machine() == this;
+    }
+
+    /** Runs no task of the loops with this name for this time, while the other loops continue. */
+    public void stall(String loopName, Duration duration) {
+        long until = simulation.nanos() + duration.toNanos();
+        loops.stream().filter(loop -> loop.ownName().equals(loopName)).forEach(loop -> loop.stallUntil(until));
     }
 
     /** Pauses the process for this time, like {@code SIGSTOP}: none of its tasks run, while the clocks continue. */

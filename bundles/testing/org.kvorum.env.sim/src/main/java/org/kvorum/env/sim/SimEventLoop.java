@@ -12,6 +12,8 @@ import org.kvorum.api.env.EventLoop;
 /** An event loop that is run by the simulation. */
 final class SimEventLoop implements EventLoop {
     private final Simulation simulation;
+    private final SimEnvironment machine;
+    private final String ownName;
     private final String name;
     private final Consumer<Throwable> failure;
     /** Tasks and timers, sorted by the earliest time at which they may run. */
@@ -22,9 +24,11 @@ final class SimEventLoop implements EventLoop {
     private long busyUntil;
     private boolean stopped;
 
-    SimEventLoop(Simulation simulation, String name, Consumer<Throwable> failure) {
+    SimEventLoop(Simulation simulation, SimEnvironment machine, String ownName, Consumer<Throwable> failure) {
         this.simulation = simulation;
-        this.name = name;
+        this.machine = machine;
+        this.ownName = ownName;
+        this.name = machine.name() + "/" + ownName;
         this.failure = failure;
     }
 
@@ -47,7 +51,7 @@ final class SimEventLoop implements EventLoop {
     public Cancellable schedule(Duration delay, Runnable task) {
         long deadline;
         try {
-            deadline = Math.addExact(simulation.leavesAt(), Math.max(0, delay.toNanos()));
+            deadline = Math.addExact(simulation.leavesAt(), machine.virtualNanos(Math.max(0, delay.toNanos())));
         } catch (ArithmeticException e) {
             deadline = Long.MAX_VALUE;
         }
@@ -92,6 +96,16 @@ final class SimEventLoop implements EventLoop {
 
     void runOne() {
         run(jobs.remove().task());
+        stall(machine.taskNanos(ownName));
+    }
+
+    SimEnvironment machine() {
+        return machine;
+    }
+
+    /** Returns the name without that of the machine. */
+    String ownName() {
+        return ownName;
     }
 
     void stall(long nanos) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the loops of many members on one thread in virtual time. The seed decides which of the ready loops runs next: the same seed always gives the same run,
- * another seed another interleaving. Time advances only when no loop is ready.
+ * another seed another interleaving. Time advances only when no loop is ready, so a task takes no time unless its machine says so
+ * ({@link SimEnvironment#setTaskTime}).
  */
 public final class Simulation {
     private static final LoopObserver NOBODY = (loop, nanos) -> {};

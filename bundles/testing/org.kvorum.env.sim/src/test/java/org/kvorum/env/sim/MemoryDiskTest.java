@@ -145,6 +145,41 @@ final class MemoryDiskTest {
         file.sync();
     }
 
+    @Test
+    void dataOfAFailedSyncIsSeenButNeverWritten() throws IOException {
+        disk.setContent(FILE, new byte[1024]);
+        var file = disk.openForWriting(FILE);
+        file.write(filled(512, 1), 0);
+        disk.abandonUnsynced(FILE);
+        file.write(filled(512, 2), 512);
+        file.sync();
+        assertThat(content(file)).startsWith(1).endsWith(2);
+        disk.forgetProcess();
+        assertThat(disk.contentOf(FILE)).startsWith(0).endsWith(2);
+    }
+
+    @Test
+    void hookCutsThePowerBeforeItsStep() throws IOException {
+        var file = disk.openForWriting(FILE);
+        disk.setHook((step, path) -> disk.cutPower());
+        assertThatThrownBy(() -> file.write(filled(1, 1), 0)).isInstanceOf(PowerFailure.class);
+        assertThat(disk.sizeOf(FILE)).isZero();
+    }
+
+    @Test
+    void changesBehindTheProcessAreDurable() {
+        var deep = FOLDER.resolve("a/b");
+        for (int seed = 0; seed < 20; seed++) {
+            disk.setContent(FILE, new byte[] {1});
+            disk.setContent(deep, new byte[2000]);
+            disk.setContent(deep, new byte[] {4, 5});
+            disk.setContent(FILE, null);
+            disk.crash(new java.util.SplittableRandom(seed));
+            assertThat(disk.files()).containsExactly(deep.toAbsolutePath());
+            assertThat(disk.contentOf(deep)).containsExactly(4, 5);
+        }
+    }
+
     private static ByteBuffer filled(int bytes, int value) {
         var array = new byte[bytes];
         Arrays.fill(array, (byte) value);

@@ -19,6 +19,33 @@ final class SimulationTest {
         assertThat(interleaving(7)).isEqualTo(interleaving(7)).isNotEqualTo(interleaving(8));
     }
 
+    @Test
+    void oneLoopIsSlowOrStalledWhileTheOthersContinue() {
+        var simulation = new Simulation(1);
+        var environment = simulation.newEnvironment("a");
+        environment.setTaskTime(loop -> loop.equals("slow") ? 10 : 0);
+        for (var name : List.of("slow", "stalled", "free")) {
+            var loop = environment.newEventLoop(name, failures::add);
+            loop.execute(() -> {});
+            loop.execute(() -> trace.add(name + " at " + simulation.nanos()));
+        }
+        environment.stall("stalled", Duration.ofNanos(500));
+        simulation.runFor(Duration.ofSeconds(1));
+        assertThat(trace).containsExactly("free at 0", "slow at 10", "stalled at 500");
+    }
+
+    @Test
+    void timersFollowTheClockOfTheirMachine() {
+        var simulation = new Simulation(1);
+        var environment = simulation.newEnvironment("a");
+        environment.setClocks(-7, 1.25);
+        var fired = new boolean[1];
+        environment.newEventLoop("main", failures::add).schedule(Duration.ofNanos(1000), () -> fired[0] = true);
+        assertThat(simulation.runUntil(() -> fired[0], Duration.ofSeconds(1))).isTrue();
+        assertThat(simulation.nanos()).isBetween(800L, 805L);
+        assertThat(environment.ticker().nanos() + 7).isBetween(1000L, 1005L);
+    }
+
     private List<String> interleaving(long seed) {
         List<String> order = new ArrayList<>();
         var simulation = new Simulation(seed);
