@@ -50,7 +50,13 @@ final class HubStream implements WatchStream {
 
     @Override
     public void create(WatchCreate request) {
-        hub.run(() -> createNow(request));
+        var range = request.range().key().isEmpty()
+                ? new KeyRange(ZERO_KEY, request.range().rangeEnd())
+                : request.range();
+        // Check the login at once. When the loop gets to the request, any change of a user or role has made it look
+        // outdated.
+        var refusal = hub.refusal(request.caller(), range);
+        hub.run(() -> createNow(request, range, refusal));
     }
 
     @Override
@@ -75,15 +81,13 @@ final class HubStream implements WatchStream {
         hub.run(this::closeNow);
     }
 
-    private void createNow(WatchCreate request) {
+    private void createNow(WatchCreate request, KeyRange range, String refusalAtArrival) {
         if (closed) {
             return;
         }
         long current = hub.currentRevision();
-        var range = request.range().key().isEmpty()
-                ? new KeyRange(ZERO_KEY, request.range().rangeEnd())
-                : request.range();
-        var refusal = hub.refusal(request.caller(), range);
+        // The user may have lost the permission while the request waited.
+        var refusal = refusalAtArrival.isEmpty() ? hub.refusal(request.caller().lasting(), range) : refusalAtArrival;
         if (request.startRevision() < 0) {
             refuse(current, "etcdserver: mvcc: required revision has been compacted");
         } else if (!refusal.isEmpty()) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.watch.WatchAccess;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
@@ -66,6 +68,26 @@ final class LoopWatchHubTest {
         assertThat(come()).containsExactly("3@4 put b=3");
         store.delete("a").delete("b").publish();
         assertThat(come()).containsExactlyInAnyOrder("0@5 del a", "1@5 del a", "2@5 del a", "3@5 del b");
+    }
+
+    @Test
+    void changeOfRolesWhileARequestWaitsCountsOnlyIfItTakesThePermission() {
+        var authRevision = new AtomicLong(5);
+        WatchAccess access = (caller, keys) -> {
+            if (caller.authRevision() < authRevision.get()) {
+                return "old login";
+            }
+            return keys.equals(key("lost")) && 5 < authRevision.get() ? "denied" : "";
+        };
+        var guarded = LoopWatchHub.open(
+                        store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.DEFAULT)
+                .open(sink);
+        guarded.create(WatchCreate.of(key("kept"), 0, Caller.user("alice", 5, "")));
+        guarded.create(WatchCreate.of(key("lost"), 0, Caller.user("alice", 5, "")));
+        guarded.create(WatchCreate.of(key("kept"), 0, Caller.user("alice", 4, "")));
+        authRevision.set(6);
+        assertThat(come())
+                .containsExactly("0@1 created", "-1@1 created canceled 'denied'", "-1@1 created canceled 'old login'");
     }
 
     @Test
