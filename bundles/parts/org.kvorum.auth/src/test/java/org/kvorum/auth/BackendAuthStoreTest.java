@@ -254,7 +254,7 @@ final class BackendAuthStoreTest {
     void identifiesUsersByTheirTokens() {
         alice();
         var token = logIn("alice");
-        assertThat(token).matches("[A-Za-z]{16}\\." + index);
+        assertThat(token).matches("[A-Za-z]{16}\\." + (index - 1));
         assertThat(userOf(token)).contains("alice");
         assertThat(store.knows(token)).isTrue();
         assertThat(store.knows(token + "1")).isFalse();
