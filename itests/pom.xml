@@ -27,6 +27,7 @@
     <module>published</module>
     <module>simulator</module>
     <module>support</module>
+    <module>wire</module>
   </modules>
 
   <dependencyManagement>

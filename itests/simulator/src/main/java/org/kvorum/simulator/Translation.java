@@ -44,19 +44,19 @@ final class Translation {
         }
         if (request instanceof Request.Txn txn) {
             var command = command(txn);
-            return member.txn(command, command.encode(), caller).thenApply(Translation::written);
+            return member.txn(command, caller).thenApply(Translation::written);
         }
         if (request instanceof Request.KeepAlive keepAlive) {
             return member.renewLease(keepAlive.lease(), caller)
                     .thenApply(ttl -> new Response.Renewed(member.store().revision(), ttl));
         }
         var command = command(request);
-        return member.propose(command, command.encode(), caller).thenApply(result -> applied(request, result));
+        return member.propose(command, caller).thenApply(result -> applied(request, result));
     }
 
     /** Proposes a command like the edge, with its encoded bytes. */
     static CompletableFuture<ApplyResult> propose(Member member, Command command) {
-        return member.propose(command, command.encode(), Caller.process());
+        return member.propose(command, Caller.process());
     }
 
     // ------------------------------------------------------------ requests

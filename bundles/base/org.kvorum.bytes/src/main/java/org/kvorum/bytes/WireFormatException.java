@@ -2,6 +2,7 @@
 package org.kvorum.bytes;
 
 import java.io.Serial;
+import java.nio.charset.CharacterCodingException;
 
 /** The bytes are not a well-formed protobuf message. The message gives the problem and the offset. */
 public final class WireFormatException extends RuntimeException {
@@ -10,5 +11,14 @@ public final class WireFormatException extends RuntimeException {
 
     public WireFormatException(String message) {
         super(message);
+    }
+
+    WireFormatException(String message, CharacterCodingException cause) {
+        super(message, cause);
+    }
+
+    /** Returns whether the problem is a text that is not UTF-8. */
+    public boolean isInvalidText() {
+        return getCause() instanceof CharacterCodingException;
     }
 }

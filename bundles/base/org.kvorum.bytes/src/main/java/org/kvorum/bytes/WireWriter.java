@@ -15,12 +15,25 @@ public final class WireWriter {
     /** The largest size of a number in bytes. The writer reserves as much for each number. */
     public static final int VARINT_BYTES_MAX = 10;
 
+    private static final byte[] COUNTING = {};
+
     private byte[] array;
     private int length;
 
     /** Creates a writer with room for {@code capacity} bytes; it grows as needed. */
     public WireWriter(int capacity) {
         this.array = new byte[Math.max(capacity, 16)];
+    }
+
+    private WireWriter() {
+        this.array = COUNTING;
+    }
+
+    /** Returns how many bytes {@code body} writes, without writing them. */
+    public static int sizeOf(Consumer<WireWriter> body) {
+        var counter = new WireWriter();
+        body.accept(counter);
+        return counter.length;
     }
 
     /** Writes a varint field unless the value is 0. Negative numbers take ten bytes. */
@@ -61,6 +74,10 @@ public final class WireWriter {
     public WireWriter message(int field, Consumer<WireWriter> body) {
         rawVarint(((long) field << 3) | 2);
         int start = length;
+        if (array == COUNTING) {
+            body.accept(this);
+            return rawVarint(length - start);
+        }
         // Reserve one byte, which is enough for most lengths; otherwise move the message when its size is known.
         rawByte((byte) 0);
         body.accept(this);
@@ -76,10 +93,17 @@ public final class WireWriter {
         return this;
     }
 
+    /** Writes the tag and the length of an embedded message whose size is known; the caller writes its fields next. Unlike {@link #message}, it moves nothing. */
+    public WireWriter beginMessage(int field, int size) {
+        return rawVarint(((long) field << 3) | 2).rawVarint(size);
+    }
+
     /** Appends bytes as they are, with no tag and no length. */
     public WireWriter raw(Bytes value) {
-        ensure(value.length());
-        value.copyTo(array, length);
+        if (array != COUNTING) {
+            ensure(value.length());
+            value.copyTo(array, length);
+        }
         length += value.length();
         return this;
     }
@@ -94,6 +118,10 @@ public final class WireWriter {
 
     /** Appends a bare varint, with no tag. */
     public WireWriter rawVarint(long value) {
+        if (array == COUNTING) {
+            length += varintSize(value);
+            return this;
+        }
         ensure(VARINT_BYTES_MAX);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,6 +40,8 @@ class WireTest {
         var body = Bytes.wrap(new byte[size]);
         var nested = new WireWriter(0).message(1, out -> out.raw(body)).toBytes();
         assertThat(nested).isEqualTo(new WireWriter(0).bytesPresent(1, body).toBytes());
+        assertThat(WireWriter.sizeOf(counter -> counter.message(1, out -> out.raw(body))))
+                .isEqualTo(nested.length());
         var in = new WireReader(nested);
         assertThat(in.next()).isTrue();
         assertThat(in.bytes()).isEqualTo(body);
@@ -81,6 +84,21 @@ class WireTest {
         }
         // Only the cuts between two fields give valid messages.
         assertThat(whole).isEqualTo(3);
+    }
+
+    @Test
+    void refusesANumberOfMoreThan64Bits() {
+        var message = Bytes.wrap(HexFormat.of().parseHex("0a016b78ffffffffffffffffff7f"));
+
+        assertThatThrownBy(() -> WireReader.check(message)).hasMessageContaining("more than 64 bits");
+    }
+
+    @Test
+    void skipsGroupsAsDeepAsGoDoes() {
+        WireReader.check(Bytes.wrap(HexFormat.of().parseHex("0b".repeat(10_001) + "0c".repeat(10_001))));
+        var deeper = Bytes.wrap(HexFormat.of().parseHex("0b".repeat(10_002) + "0c".repeat(10_002)));
+
+        assertThatThrownBy(() -> WireReader.check(deeper)).hasMessageContaining("too deep");
     }
 
     @Test

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -20,10 +22,10 @@ public record AlarmRequest(int action, long memberId, int alarm) implements Comm
         int alarm = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> action = in.int32();
-                case 2 -> memberId = in.varint();
-                case 3 -> alarm = in.int32();
+            switch (in.tag()) {
+                case VARINT + 1 -> action = in.int32();
+                case VARINT + 2 -> memberId = in.varint();
+                case VARINT + 3 -> alarm = in.int32();
                 default -> in.skip();
             }
         }

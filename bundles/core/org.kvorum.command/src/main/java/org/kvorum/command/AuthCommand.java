@@ -202,22 +202,27 @@ public sealed interface AuthCommand extends Command {
     /** Reads the message with this field number in {@code InternalRaftRequest}; {@code null} for numbers that stand for no change. */
     static @Nullable AuthCommand decode(int field, Bytes message) {
         return switch (field) {
-            case 1000 -> new Enable();
-            case 1011 -> new Disable();
-            case 1012 -> new Authenticate(text(1, message), text(3, message));
-            case 1100 -> new UserAdd(text(1, message), noPassword(message), text(4, message));
+            case 1000, 1011 -> {
+                WireReader.check(message);
+                yield field == 1000 ? new Enable() : new Disable();
+            }
+            case 1012 -> new Authenticate(nameBeforePassword(message), text(3, message));
+            case 1100 -> new UserAdd(nameBeforePassword(message), noPassword(message), text(4, message));
             case 1101 -> new UserDelete(text(1, message));
-            case 1103 -> new UserChangePassword(text(1, message), text(3, message));
+            case 1103 -> new UserChangePassword(nameBeforePassword(message), text(3, message));
             case 1104 -> new UserGrantRole(text(1, message), text(2, message));
             case 1105 -> new UserRevokeRole(text(1, message), text(2, message));
             case 1200 -> new RoleAdd(text(1, message));
             case 1201 -> new RoleDelete(text(1, message));
             case 1203 -> {
-                var permission = WireReader.find(2, message);
+                var permission = WireReader.findMessage(2, message);
                 yield new RoleGrantPermission(
                         text(1, message), permission == null ? null : Permission.decode(permission));
             }
-            case 1204 -> new RoleRevokePermission(text(1, message), new KeyRange(bytes(2, message), bytes(3, message)));
+            case 1204 ->
+                new RoleRevokePermission(
+                        text(1, message),
+                        new KeyRange(WireReader.findBytes(2, message), WireReader.findBytes(3, message)));
             default -> null;
         };
     }
@@ -226,21 +231,13 @@ public sealed interface AuthCommand extends Command {
         return WireReader.findText(wanted, message);
     }
 
-    private static boolean noPassword(Bytes message) {
-        var options = new WireReader(bytes(3, message));
-        boolean noPassword = false;
-        while (options.next()) {
-            if (options.field() == 1) {
-                noPassword = options.bool();
-            } else {
-                options.skip();
-            }
-        }
-        return noPassword;
+    /** The password in field 2 is not kept, but must be a valid text. */
+    private static String nameBeforePassword(Bytes message) {
+        var unused = text(2, message);
+        return text(1, message);
     }
 
-    private static Bytes bytes(int wanted, Bytes message) {
-        var found = WireReader.find(wanted, message);
-        return found == null ? Bytes.EMPTY : found;
+    private static boolean noPassword(Bytes message) {
+        return WireReader.findNumber(1, WireReader.findMessageOrEmpty(3, message)) != 0;
     }
 }

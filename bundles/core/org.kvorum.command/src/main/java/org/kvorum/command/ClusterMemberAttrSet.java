@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -26,14 +29,14 @@ public record ClusterMemberAttrSet(long memberId, String name, List<String> clie
         var clientUrls = new ArrayList<String>();
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> memberId = in.varint();
-                case 2 -> {
+            switch (in.tag()) {
+                case VARINT + 1 -> memberId = in.varint();
+                case BYTES + 2 -> {
                     var attributes = new WireReader(in.bytes());
                     while (attributes.next()) {
-                        switch (attributes.field()) {
-                            case 1 -> name = attributes.string();
-                            case 2 -> clientUrls.add(attributes.string());
+                        switch (attributes.tag()) {
+                            case BYTES + 1 -> name = attributes.string();
+                            case BYTES + 2 -> clientUrls.add(attributes.string());
                             default -> attributes.skip();
                         }
                     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -16,8 +18,8 @@ public record ClusterVersionSet(String version) implements Command {
         String version = "";
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> version = in.string();
+            switch (in.tag()) {
+                case BYTES + 1 -> version = in.string();
                 default -> in.skip();
             }
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -18,9 +20,9 @@ public record CompactionRequest(long revision, boolean physical) implements Comm
         boolean physical = false;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> revision = in.varint();
-                case 2 -> physical = in.bool();
+            switch (in.tag()) {
+                case VARINT + 1 -> revision = in.varint();
+                case VARINT + 2 -> physical = in.bool();
                 default -> in.skip();
             }
         }

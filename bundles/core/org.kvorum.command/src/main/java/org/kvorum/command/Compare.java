@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -23,6 +26,16 @@ public record Compare(int result, int target, Bytes key, int unionField, long nu
     /** The result numbers. */
     public static final int EQUAL = 0, GREATER = 1, LESS = 2, NOT_EQUAL = 3;
 
+    public Compare {
+        // The entry in the log must mean the same as this record.
+        boolean isNumber = unionField == 4 || unionField == 5 || unionField == 6 || unionField == 8;
+        if (!isNumber && unionField != 7 && unionField != 0) {
+            throw new IllegalArgumentException("target_union has no field " + unionField);
+        }
+        number = isNumber ? number : 0;
+        value = unionField == 7 ? value : Bytes.EMPTY;
+    }
+
     /** Returns a comparison of a number of one key. */
     public static Compare number(Bytes key, int target, int result, long number) {
         return new Compare(result, target, key, target == LEASE ? 8 : 4 + target, number, Bytes.EMPTY, Bytes.EMPTY);
@@ -44,19 +57,19 @@ public record Compare(int result, int target, Bytes key, int unionField, long nu
         Bytes rangeEnd = Bytes.EMPTY;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> result = in.int32();
-                case 2 -> target = in.int32();
-                case 3 -> key = in.bytes();
-                case 4, 5, 6, 8 -> {
+            switch (in.tag()) {
+                case VARINT + 1 -> result = in.int32();
+                case VARINT + 2 -> target = in.int32();
+                case BYTES + 3 -> key = in.bytes();
+                case VARINT + 4, VARINT + 5, VARINT + 6, VARINT + 8 -> {
                     unionField = in.field();
                     number = in.varint();
                 }
-                case 7 -> {
+                case BYTES + 7 -> {
                     unionField = 7;
                     value = in.bytes();
                 }
-                case 64 -> rangeEnd = in.bytes();
+                case BYTES + 64 -> rangeEnd = in.bytes();
                 default -> in.skip();
             }
         }

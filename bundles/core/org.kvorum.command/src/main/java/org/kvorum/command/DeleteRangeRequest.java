@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -25,10 +28,10 @@ public record DeleteRangeRequest(Bytes key, Bytes rangeEnd, boolean prevKv) impl
         boolean prevKv = false;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> key = in.bytes();
-                case 2 -> rangeEnd = in.bytes();
-                case 3 -> prevKv = in.bool();
+            switch (in.tag()) {
+                case BYTES + 1 -> key = in.bytes();
+                case BYTES + 2 -> rangeEnd = in.bytes();
+                case VARINT + 3 -> prevKv = in.bool();
                 default -> in.skip();
             }
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -18,9 +21,9 @@ public record DowngradeInfoSet(boolean enabled, String version) implements Comma
         String version = "";
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> enabled = in.bool();
-                case 2 -> version = in.string();
+            switch (in.tag()) {
+                case VARINT + 1 -> enabled = in.bool();
+                case BYTES + 2 -> version = in.string();
                 default -> in.skip();
             }
         }

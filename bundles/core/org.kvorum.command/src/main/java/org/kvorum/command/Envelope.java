@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
+import java.util.Objects;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
@@ -27,42 +31,43 @@ public record Envelope(long requestId, String username, long authRevision, Comma
     /** The tag and the length of the field. */
     private static final Bytes TRACE_BEGIN = Bytes.of((byte) 0x82, (byte) 0x7d, (byte) TRACE_BYTES);
 
-    /**
-     * Encodes an envelope around an encoded request, which is copied once and not decoded.
-     *
-     * @param commandField see {@link Command#field()}
-     * @param commandBody the encoded request
-     */
-    public static Bytes encode(
-            long requestId, String username, long authRevision, int commandField, Bytes commandBody) {
-        return encode(requestId, username, authRevision, commandField, commandBody, Bytes.EMPTY);
+    /** The requests in the order in which etcd looks for them. If an envelope contains several, the first of this order counts. */
+    private static final int[] PRECEDENCE = {
+        2, 1300, 1301, 1302, 9900, 3, 4, 5, 6, 7, 8, 9, 11, 10, 1012, 1000, 1011, 1013, 1100, 1101, 1103, 1104, 1102,
+        1105, 1200, 1203, 1202, 1204, 1201, 1106, 1107
+    };
+
+    /** Returns the canonical encoding. */
+    public Bytes encode() {
+        return encode(Bytes.EMPTY);
     }
 
     /**
-     * Encodes an envelope with the context of a trace.
+     * Returns the canonical encoding, followed by the context of a trace.
      *
      * @param trace 25 bytes, or nothing
      */
-    public static Bytes encode(
-            long requestId, String username, long authRevision, int commandField, Bytes commandBody, Bytes trace) {
+    public Bytes encode(Bytes trace) {
         assert trace.isEmpty() || trace.length() == TRACE_BYTES;
         var user = Bytes.utf8(username);
+        int field = command.field();
+        int size = WireWriter.sizeOf(command::writeTo);
         // Almost the exact size, with room for one more number, which the writer reserves: a larger array would be
         // copied at the end.
         var out = new WireWriter(TAGS_BYTES
-                + WireWriter.varintSize(commandBody.length())
-                + commandBody.length()
+                + WireWriter.varintSize(size)
+                + size
                 + WireWriter.varintSize(requestId)
                 + user.length()
                 + WireWriter.varintSize(authRevision)
                 + trace.length()
                 + WireWriter.VARINT_BYTES_MAX);
-        if (commandField < HEADER) {
-            out.bytesPresent(commandField, commandBody);
+        if (field < HEADER) {
+            command.writeTo(out.beginMessage(field, size));
         }
         out.message(HEADER, header -> header.varint(1, requestId).bytes(2, user).varint(3, authRevision));
-        if (commandField > HEADER) {
-            out.bytesPresent(commandField, commandBody);
+        if (field > HEADER) {
+            command.writeTo(out.beginMessage(field, size));
         }
         return out.bytes(TRACE, trace).toBytes();
     }
@@ -76,19 +81,14 @@ public record Envelope(long requestId, String username, long authRevision, Comma
                 : Bytes.EMPTY;
     }
 
-    /** Returns the encoded envelope. */
-    public Bytes encode() {
-        return encode(requestId, username, authRevision, command.field(), command.encode());
-    }
-
     /** Decodes an envelope, or the bare {@link LegacyRequest} that etcd 3.5 writes without an envelope. */
     public static Envelope decode(Bytes message) {
         try {
             return decodeEnvelope(message);
         } catch (WireFormatException e) {
-            // A bare request always has its "dir" field, whose wire type is invalid for the same field of an envelope.
+            // The method and the path of a bare request are not messages, as the same fields of an envelope must be.
             var legacy = LegacyRequest.decode(message);
-            if (legacy.method().isEmpty()) {
+            if (!legacy.hasKnownMethod()) {
                 throw e;
             }
             return new Envelope(legacy.requestId(), "", 0, legacy);
@@ -97,32 +97,57 @@ public record Envelope(long requestId, String username, long authRevision, Comma
 
     private static Envelope decodeEnvelope(Bytes message) {
         long requestId = 0;
+        long headerId = 0;
         String username = "";
         long authRevision = 0;
-        Command command = new OtherCommand(0, Bytes.EMPTY);
+        int rank = PRECEDENCE.length;
+        Bytes body = null;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> requestId = in.varint();
-                case HEADER -> {
+            switch (in.tag()) {
+                case VARINT + 1 -> requestId = in.varint();
+                case BYTES + HEADER -> {
                     var header = new WireReader(in.bytes());
                     while (header.next()) {
-                        switch (header.field()) {
-                            case 1 -> requestId = header.varint();
-                            case 2 -> username = header.string();
-                            case 3 -> authRevision = header.varint();
+                        switch (header.tag()) {
+                            case VARINT + 1 -> headerId = header.varint();
+                            case BYTES + 2 -> username = header.string();
+                            case VARINT + 3 -> authRevision = header.varint();
                             default -> header.skip();
                         }
                     }
                 }
-                case TRACE -> in.skip();
-                default -> command = decodeCommand(in.field(), in.bytes());
+                default -> {
+                    int found = rank(in.tag());
+                    if (found == PRECEDENCE.length) {
+                        in.skip();
+                    } else if (found == rank) {
+                        body = in.merged(body);
+                    } else if (rank < found) {
+                        var unused = decodeCommand(in.field(), in.bytes());
+                    } else {
+                        if (body != null) {
+                            var unused = decodeCommand(PRECEDENCE[rank], body);
+                        }
+                        rank = found;
+                        body = in.bytes();
+                    }
+                }
             }
         }
-        if (command instanceof LegacyRequest legacy && requestId == 0) {
-            requestId = legacy.requestId();
+        var command = body == null ? new OtherCommand(0) : decodeCommand(PRECEDENCE[rank], body);
+        if (requestId == 0) {
+            requestId = headerId == 0 && command instanceof LegacyRequest legacy ? legacy.requestId() : headerId;
         }
         return new Envelope(requestId, username, authRevision, command);
+    }
+
+    private static int rank(int tag) {
+        int rank = 0;
+        while (rank < PRECEDENCE.length && BYTES + PRECEDENCE[rank] != tag) {
+            rank++;
+        }
+        return rank;
     }
 
     private static Command decodeCommand(int field, Bytes body) {
@@ -140,10 +165,15 @@ public record Envelope(long requestId, String username, long authRevision, Comma
             case 1300 -> ClusterVersionSet.decode(body);
             case 1301 -> ClusterMemberAttrSet.decode(body);
             case 1302 -> DowngradeInfoSet.decode(body);
-            default -> {
-                var change = AuthCommand.decode(field, body);
-                yield change == null ? new OtherCommand(field, body) : change;
+            case 1102, 1202, 9900 -> {
+                var unused = WireReader.findText(1, body);
+                yield new OtherCommand(field);
             }
+            case 1013, 1106, 1107 -> {
+                WireReader.check(body);
+                yield new OtherCommand(field);
+            }
+            default -> Objects.requireNonNull(AuthCommand.decode(field, body));
         };
     }
 }

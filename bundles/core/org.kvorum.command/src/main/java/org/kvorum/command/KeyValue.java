@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -33,13 +36,13 @@ public record KeyValue(Bytes key, long createRevision, long modRevision, long ve
         long lease = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> key = in.bytes();
-                case 2 -> createRevision = in.varint();
-                case 3 -> modRevision = in.varint();
-                case 4 -> version = in.varint();
-                case 5 -> value = in.bytes();
-                case 6 -> lease = in.varint();
+            switch (in.tag()) {
+                case BYTES + 1 -> key = in.bytes();
+                case VARINT + 2 -> createRevision = in.varint();
+                case VARINT + 3 -> modRevision = in.varint();
+                case VARINT + 4 -> version = in.varint();
+                case BYTES + 5 -> value = in.bytes();
+                case VARINT + 6 -> lease = in.varint();
                 default -> in.skip();
             }
         }

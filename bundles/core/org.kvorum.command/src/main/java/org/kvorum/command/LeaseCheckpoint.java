@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -18,9 +20,9 @@ public record LeaseCheckpoint(long id, long remainingTtlSeconds) {
         long remainingTtlSeconds = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> remainingTtlSeconds = in.varint();
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case VARINT + 2 -> remainingTtlSeconds = in.varint();
                 default -> in.skip();
             }
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -22,7 +24,7 @@ public record LeaseCheckpointRequest(List<LeaseCheckpoint> checkpoints) implemen
         var checkpoints = new ArrayList<LeaseCheckpoint>();
         var in = new WireReader(message);
         while (in.next()) {
-            if (in.field() == 1) {
+            if (in.tag() == BYTES + 1) {
                 checkpoints.add(LeaseCheckpoint.decode(in.bytes()));
             } else {
                 in.skip();

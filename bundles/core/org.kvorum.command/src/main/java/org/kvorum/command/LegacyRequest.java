@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
+import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -15,7 +19,14 @@ import org.kvorum.bytes.WireWriter;
  * @param value the new value of the node
  */
 public record LegacyRequest(long requestId, String method, String path, String value) implements Command {
-    /** Reads the message. */
+    private static final Set<String> METHODS = Set.of("PUT", "POST", "DELETE", "QGET", "SYNC");
+
+    /** Returns whether the method is one that etcd has written to its log. */
+    boolean hasKnownMethod() {
+        return METHODS.contains(method);
+    }
+
+    /** Reads the message. It is of proto2, whose texts may be any bytes. */
     public static LegacyRequest decode(Bytes message) {
         long requestId = 0;
         String method = "";
@@ -23,11 +34,11 @@ public record LegacyRequest(long requestId, String method, String path, String v
         String value = "";
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> requestId = in.varint();
-                case 2 -> method = in.string();
-                case 3 -> path = in.string();
-                case 4 -> value = in.string();
+            switch (in.tag()) {
+                case VARINT + 1 -> requestId = in.varint();
+                case BYTES + 2 -> method = in.bytes().toStringUtf8();
+                case BYTES + 3 -> path = in.bytes().toStringUtf8();
+                case BYTES + 4 -> value = in.bytes().toStringUtf8();
                 default -> in.skip();
             }
         }

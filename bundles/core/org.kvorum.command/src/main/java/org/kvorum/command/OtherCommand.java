@@ -1,23 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A command that this version does not know. Its bytes are kept unchanged.
+ * An entry that changes nothing. etcd sends its reads of users and roles through the log.
  *
- * @param field its field number in {@code InternalRaftRequest}; 0 if the envelope contained no command
- * @param body the encoded message
+ * @param field the field number in {@code InternalRaftRequest}; 0 if the envelope contained no request that this version knows
  */
-public record OtherCommand(int field, Bytes body) implements Command {
+public record OtherCommand(int field) implements Command {
     @Override
-    public void writeTo(WireWriter out) {
-        out.raw(body);
-    }
-
-    @Override
-    public Bytes encode() {
-        return body;
-    }
+    public void writeTo(WireWriter out) {}
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -23,10 +26,10 @@ public record Permission(int type, KeyRange keys) {
         Bytes rangeEnd = Bytes.EMPTY;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> type = in.int32();
-                case 2 -> key = in.bytes();
-                case 3 -> rangeEnd = in.bytes();
+            switch (in.tag()) {
+                case VARINT + 1 -> type = in.int32();
+                case BYTES + 2 -> key = in.bytes();
+                case BYTES + 3 -> rangeEnd = in.bytes();
                 default -> in.skip();
             }
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -27,13 +30,13 @@ public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boo
         boolean ignoreLease = false;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> key = in.bytes();
-                case 2 -> value = in.bytes();
-                case 3 -> lease = in.varint();
-                case 4 -> prevKv = in.bool();
-                case 5 -> ignoreValue = in.bool();
-                case 6 -> ignoreLease = in.bool();
+            switch (in.tag()) {
+                case BYTES + 1 -> key = in.bytes();
+                case BYTES + 2 -> value = in.bytes();
+                case VARINT + 3 -> lease = in.varint();
+                case VARINT + 4 -> prevKv = in.bool();
+                case VARINT + 5 -> ignoreValue = in.bool();
+                case VARINT + 6 -> ignoreLease = in.bool();
                 default -> in.skip();
             }
         }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -64,20 +67,20 @@ public record RangeRequest(
         long maxCreateRevision = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> key = in.bytes();
-                case 2 -> rangeEnd = in.bytes();
-                case 3 -> limit = in.varint();
-                case 4 -> revision = in.varint();
-                case 5 -> sortOrder = in.int32();
-                case 6 -> sortTarget = in.int32();
-                case 7 -> serializable = in.bool();
-                case 8 -> keysOnly = in.bool();
-                case 9 -> countOnly = in.bool();
-                case 10 -> minModRevision = in.varint();
-                case 11 -> maxModRevision = in.varint();
-                case 12 -> minCreateRevision = in.varint();
-                case 13 -> maxCreateRevision = in.varint();
+            switch (in.tag()) {
+                case BYTES + 1 -> key = in.bytes();
+                case BYTES + 2 -> rangeEnd = in.bytes();
+                case VARINT + 3 -> limit = in.varint();
+                case VARINT + 4 -> revision = in.varint();
+                case VARINT + 5 -> sortOrder = in.int32();
+                case VARINT + 6 -> sortTarget = in.int32();
+                case VARINT + 7 -> serializable = in.bool();
+                case VARINT + 8 -> keysOnly = in.bool();
+                case VARINT + 9 -> countOnly = in.bool();
+                case VARINT + 10 -> minModRevision = in.varint();
+                case VARINT + 11 -> maxModRevision = in.varint();
+                case VARINT + 12 -> minCreateRevision = in.varint();
+                case VARINT + 13 -> maxCreateRevision = in.varint();
                 default -> in.skip();
             }
         }

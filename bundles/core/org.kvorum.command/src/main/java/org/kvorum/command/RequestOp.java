@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
+import java.util.ArrayList;
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -30,18 +34,40 @@ public sealed interface RequestOp {
      * @param depth the number of transactions around it
      */
     static RequestOp decode(Bytes message, int depth) {
-        RequestOp op = new Unset();
+        int variant = 0;
+        var body = Bytes.EMPTY;
+        List<Bytes> nested = List.of();
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> op = new Range(RangeRequest.decode(in.bytes()));
-                case 2 -> op = new Put(PutRequest.decode(in.bytes()));
-                case 3 -> op = new DeleteRange(DeleteRangeRequest.decode(in.bytes()));
-                case 4 -> op = new Txn(TxnRequest.decode(in.bytes(), depth + 1));
+            switch (in.tag()) {
+                case BYTES + 1, BYTES + 2, BYTES + 3, BYTES + 4 -> {
+                    if (variant != in.field()) {
+                        // The last variant counts, but an earlier one must be valid too.
+                        var unused = variant == 0 ? null : of(variant, body, nested, depth);
+                        variant = in.field();
+                        body = Bytes.EMPTY;
+                        nested = variant == 4 ? new ArrayList<>(1) : List.of();
+                    }
+                    if (variant == 4) {
+                        nested.add(in.bytes());
+                    } else {
+                        body = in.merged(body);
+                    }
+                }
                 default -> in.skip();
             }
         }
-        return op;
+        return of(variant, body, nested, depth);
+    }
+
+    private static RequestOp of(int variant, Bytes body, List<Bytes> nested, int depth) {
+        return switch (variant) {
+            case 1 -> new Range(RangeRequest.decode(body));
+            case 2 -> new Put(PutRequest.decode(body));
+            case 3 -> new DeleteRange(DeleteRangeRequest.decode(body));
+            case 4 -> new Txn(TxnRequest.decode(nested, depth + 1));
+            default -> new Unset();
+        };
     }
 
     /** Writes the fields of the message. */

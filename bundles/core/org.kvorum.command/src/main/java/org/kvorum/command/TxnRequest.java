@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -30,26 +32,47 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
 
     /** Reads the message. */
     public static TxnRequest decode(Bytes message) {
-        return decode(message, 1);
+        return decode(List.of(message), 1);
     }
 
-    static TxnRequest decode(Bytes message, int depth) {
+    /** Merges the parts without joining them, because each level of a nested transaction would make its own copy. */
+    static TxnRequest decode(List<Bytes> parts, int depth) {
         if (depth > DEPTH_MAX) {
             throw new WireFormatException("transactions are nested more than " + DEPTH_MAX + " deep");
         }
         var compare = new ArrayList<Compare>();
         var success = new ArrayList<RequestOp>();
         var failure = new ArrayList<RequestOp>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> compare.add(Compare.decode(in.bytes()));
-                case 2 -> success.add(RequestOp.decode(in.bytes(), depth));
-                case 3 -> failure.add(RequestOp.decode(in.bytes(), depth));
-                default -> in.skip();
+        for (int i = 0; i < parts.size(); i++) {
+            var in = new WireReader(parts.get(i));
+            while (in.next()) {
+                switch (in.tag()) {
+                    case BYTES + 1 -> compare.add(Compare.decode(in.bytes()));
+                    case BYTES + 2 -> success.add(RequestOp.decode(in.bytes(), depth));
+                    case BYTES + 3 -> failure.add(RequestOp.decode(in.bytes(), depth));
+                    default -> in.skip();
+                }
             }
         }
         return new TxnRequest(compare, success, failure);
+    }
+
+    /** Returns whether it is nested deeper than members can read. */
+    public boolean isTooDeep() {
+        return isDeeperThan(DEPTH_MAX);
+    }
+
+    private boolean isDeeperThan(int levels) {
+        return levels == 0 || nestsDeeperThan(success, levels - 1) || nestsDeeperThan(failure, levels - 1);
+    }
+
+    private static boolean nestsDeeperThan(List<RequestOp> branch, int levels) {
+        for (var op : branch) {
+            if (op instanceof RequestOp.Txn txn && txn.request().isDeeperThan(levels)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -3,7 +3,9 @@ package org.kvorum.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -20,8 +22,8 @@ class EnvelopeTest {
     @MethodSource("commands")
     void aTraceIsFoundWithoutDecodingAndChangesNothing(Command command) {
         var trace = Bytes.wrap(new byte[25]);
-        var plain = Envelope.encode(7, "alice", 3, command.field(), command.encode());
-        var traced = Envelope.encode(7, "alice", 3, command.field(), command.encode(), trace);
+        var plain = new Envelope(7, "alice", 3, command).encode();
+        var traced = new Envelope(7, "alice", 3, command).encode(trace);
         assertThat(Envelope.trace(plain)).isEqualTo(Bytes.EMPTY);
         assertThat(Envelope.trace(traced)).isEqualTo(trace);
         assertThat(Envelope.decode(traced)).isEqualTo(Envelope.decode(plain));
@@ -68,7 +70,7 @@ class EnvelopeTest {
                         "reader", new Permission(Permission.READ_WRITE, new KeyRange(KEY, Bytes.of((byte) 0)))),
                 new AuthCommand.RoleGrantPermission("reader", null),
                 new AuthCommand.RoleRevokePermission("reader", new KeyRange(KEY, Bytes.EMPTY)),
-                new OtherCommand(1500, Bytes.utf8("opaque")));
+                new OtherCommand(1102));
     }
 
     @ParameterizedTest
@@ -137,6 +139,52 @@ class EnvelopeTest {
         var wrapped = new WireWriter(100).bytesPresent(2, request.encode()).toBytes();
 
         assertThat(Envelope.decode(wrapped).requestId()).isEqualTo(77);
+    }
+
+    @Test
+    void takesTheRequestThatEtcdTakesIfThereAreSeveral() {
+        var put = new PutRequest(KEY, KEY, 0, false, false, false);
+        var message = new WireWriter(64)
+                .varint(1, 5)
+                .message(100, header -> header.varint(1, 6))
+                .message(9, new LeaseRevokeRequest(1)::writeTo)
+                .message(4, put::writeTo)
+                .message(5, new DeleteRangeRequest(KEY, KEY, false)::writeTo)
+                .bytes(1500, KEY);
+
+        assertThat(Envelope.decode(message.toBytes())).isEqualTo(new Envelope(5, "", 0, put));
+    }
+
+    @Test
+    void mergesAnOperationThatIsGivenTwice() {
+        var first = new PutRequest(KEY, Bytes.utf8("first"), 0, false, false, false);
+        var message = new WireWriter(64)
+                .message(2, op -> op.message(2, first::writeTo).message(2, put -> put.bytes(1, KEY)));
+
+        assertThat(TxnRequest.decode(message.toBytes()).success()).containsExactly(new RequestOp.Put(first));
+    }
+
+    /** Joining all parts anew for each one would copy a terabyte. */
+    @Test
+    void mergesManyPartsInLinearTime() {
+        var large = new PutRequest(KEY, Bytes.wrap(new byte[2 << 20]), 0, true, false, false);
+        var message = new WireWriter(64).message(2, op -> {
+            op.message(2, large::writeTo);
+            for (int i = 0; i < 500_000; i++) {
+                op.message(2, put -> put.bool(4, true));
+            }
+        });
+
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> assertThat(
+                        TxnRequest.decode(message.toBytes()).success())
+                .containsExactly(new RequestOp.Put(large)));
+    }
+
+    @Test
+    void doesNotTakeADamagedEntryForARequestOfEtcd35() {
+        var message = new WireWriter(16).string(2, "x").toBytes();
+
+        assertThatThrownBy(() -> Envelope.decode(message)).isInstanceOf(WireFormatException.class);
     }
 
     @Test

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -143,7 +146,7 @@ final class MessageCodec {
         private static void writeEntries(WireWriter out, List<Entry> entries) {
             for (var entry : entries) {
                 // Write the known size first, so that a large value need not be moved to make room for its length.
-                out.rawVarint(7L << 3 | 2).rawVarint(RaftCodec.entrySize(entry));
+                out.beginMessage(7, RaftCodec.entrySize(entry));
                 RaftCodec.writeEntry(out, entry);
             }
         }
@@ -159,32 +162,39 @@ final class MessageCodec {
         private long index;
         private final List<Entry> entries = new ArrayList<>();
         private long commit;
-        private Snapshot snapshot = Snapshot.EMPTY;
+        private Bytes snapshot = Bytes.EMPTY;
         private boolean reject;
         private long rejectHint;
         private Bytes context = Bytes.EMPTY;
 
         void read(WireReader in) {
             while (in.next()) {
-                switch (in.field()) {
-                    case 1 -> type = in.int32();
-                    case 2 -> to = in.varint();
-                    case 3 -> from = in.varint();
-                    case 4 -> term = RaftCodec.position(in.varint(), "term");
-                    case 5 -> logTerm = RaftCodec.position(in.varint(), "log term");
-                    case 6 -> index = RaftCodec.position(in.varint(), "index");
-                    case 7 -> entries.add(RaftCodec.decodeEntry(in.bytes()));
-                    case 8 -> commit = RaftCodec.position(in.varint(), "commit");
-                    case 9 -> snapshot = RaftCodec.decodeSnapshot(in.bytes());
-                    case 10 -> reject = in.bool();
-                    case 11 -> rejectHint = RaftCodec.position(in.varint(), "reject hint");
-                    case 12 -> context = in.bytes();
+                switch (in.tag()) {
+                    case VARINT + 1 -> type = in.int32();
+                    case VARINT + 2 -> to = in.varint();
+                    case VARINT + 3 -> from = in.varint();
+                    case VARINT + 4 -> term = in.varint();
+                    case VARINT + 5 -> logTerm = in.varint();
+                    case VARINT + 6 -> index = in.varint();
+                    case BYTES + 7 -> entries.add(RaftCodec.decodeEntry(in.bytes()));
+                    case VARINT + 8 -> commit = in.varint();
+                    case BYTES + 9 -> snapshot = in.merged(snapshot);
+                    case VARINT + 10 -> reject = in.bool();
+                    case VARINT + 11 -> rejectHint = in.varint();
+                    case BYTES + 12 -> context = in.bytes();
+                    case BYTES + 14 -> throw new WireFormatException("a message with responses is not for the wire");
                     default -> in.skip();
                 }
             }
         }
 
         Message toMessage() {
+            RaftCodec.position(term, "term");
+            RaftCodec.position(logTerm, "log term");
+            RaftCodec.position(index, "index");
+            RaftCodec.position(commit, "commit");
+            RaftCodec.position(rejectHint, "reject hint");
+            var state = snapshot.isEmpty() ? Snapshot.EMPTY : RaftCodec.decodeSnapshot(snapshot);
             return switch (type) {
                 case MSG_PROP -> new Message.Propose(to, from, entries);
                 case MSG_APP -> new Message.Append(to, from, term, index, logTerm, entries, commit);
@@ -197,7 +207,7 @@ final class MessageCodec {
                             to, from, term, index, logTerm, type == MSG_PRE_VOTE, context.equals(CAMPAIGN_TRANSFER));
                 case MSG_VOTE_RESP, MSG_PRE_VOTE_RESP ->
                     new Message.VoteResponse(to, from, term, type == MSG_PRE_VOTE_RESP, !reject);
-                case MSG_SNAP -> new Message.InstallSnapshot(to, from, term, snapshot);
+                case MSG_SNAP -> new Message.InstallSnapshot(to, from, term, state);
                 case MSG_HEARTBEAT -> new Message.Heartbeat(to, from, term, commit, context);
                 case MSG_HEARTBEAT_RESP -> new Message.HeartbeatResponse(to, from, term, context);
                 case MSG_TRANSFER_LEADER -> new Message.TransferLeader(to, from, term);

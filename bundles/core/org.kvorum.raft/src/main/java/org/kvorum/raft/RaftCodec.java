@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -51,20 +54,21 @@ public final class RaftCodec {
     /** Decodes a {@code raftpb.Entry}; its data shares the array of {@code bytes}. */
     public static Entry decodeEntry(Bytes bytes) {
         var in = new WireReader(bytes);
-        var type = EntryType.NORMAL;
+        int type = 0;
         long term = 0;
         long index = 0;
         var data = Bytes.EMPTY;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> type = constant(ENTRY_TYPES, in.int32(), "entry type");
-                case 2 -> term = position(in.varint(), "term");
-                case 3 -> index = position(in.varint(), "index");
-                case 4 -> data = in.bytes();
+            switch (in.tag()) {
+                case VARINT + 1 -> type = in.int32();
+                case VARINT + 2 -> term = in.varint();
+                case VARINT + 3 -> index = in.varint();
+                case BYTES + 4 -> data = in.bytes();
                 default -> in.skip();
             }
         }
-        return new Entry(term, index, type, data);
+        return new Entry(
+                position(term, "term"), position(index, "index"), constant(ENTRY_TYPES, type, "entry type"), data);
     }
 
     /** Returns the {@code raftpb.HardState} bytes. */
@@ -83,14 +87,14 @@ public final class RaftCodec {
         long vote = 0;
         long commit = 0;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> term = position(in.varint(), "term");
-                case 2 -> vote = in.varint();
-                case 3 -> commit = position(in.varint(), "commit");
+            switch (in.tag()) {
+                case VARINT + 1 -> term = in.varint();
+                case VARINT + 2 -> vote = in.varint();
+                case VARINT + 3 -> commit = in.varint();
                 default -> in.skip();
             }
         }
-        return new HardState(term, vote, commit);
+        return new HardState(position(term, "term"), vote, position(commit, "commit"));
     }
 
     /** Returns the {@code raftpb.ConfState} bytes. */
@@ -109,12 +113,12 @@ public final class RaftCodec {
         List<Long> learnersNext = new ArrayList<>();
         boolean autoLeave = false;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> voters.add(in.varint());
-                case 2 -> learners.add(in.varint());
-                case 3 -> votersOutgoing.add(in.varint());
-                case 4 -> learnersNext.add(in.varint());
-                case 5 -> autoLeave = in.bool();
+            switch (in.tag()) {
+                case VARINT + 1, BYTES + 1 -> in.varints(voters::add);
+                case VARINT + 2, BYTES + 2 -> in.varints(learners::add);
+                case VARINT + 3, BYTES + 3 -> in.varints(votersOutgoing::add);
+                case VARINT + 4, BYTES + 4 -> in.varints(learnersNext::add);
+                case VARINT + 5 -> autoLeave = in.bool();
                 default -> in.skip();
             }
         }
@@ -134,9 +138,9 @@ public final class RaftCodec {
         var data = Bytes.EMPTY;
         var metadata = Bytes.EMPTY;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> data = in.bytes();
-                case 2 -> metadata = in.bytes();
+            switch (in.tag()) {
+                case BYTES + 1 -> data = in.bytes();
+                case BYTES + 2 -> metadata = in.merged(metadata);
                 default -> in.skip();
             }
         }
@@ -171,19 +175,19 @@ public final class RaftCodec {
     public static ConfChange decodeConfChange(Bytes bytes) {
         var in = new WireReader(bytes);
         long id = 0;
-        var type = ConfChangeType.ADD_NODE;
+        int type = 0;
         long nodeId = 0;
         var context = Bytes.EMPTY;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> type = constant(CONF_CHANGE_TYPES, in.int32(), "membership change");
-                case 3 -> nodeId = in.varint();
-                case 4 -> context = in.bytes();
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case VARINT + 2 -> type = in.int32();
+                case VARINT + 3 -> nodeId = in.varint();
+                case BYTES + 4 -> context = in.bytes();
                 default -> in.skip();
             }
         }
-        return new ConfChange(id, type, nodeId, context);
+        return new ConfChange(id, constant(CONF_CHANGE_TYPES, type, "membership change"), nodeId, context);
     }
 
     /** Returns the {@code raftpb.ConfChangeV2} bytes, the data of an entry of type {@link EntryType#CONF_CHANGE_V2}. */
@@ -201,32 +205,32 @@ public final class RaftCodec {
     /** Reads a {@code raftpb.ConfChangeV2}. */
     public static ConfChangeV2 decodeConfChangeV2(Bytes bytes) {
         var in = new WireReader(bytes);
-        var transition = ConfChangeTransition.AUTO;
+        int transition = 0;
         List<ConfChangeSingle> changes = new ArrayList<>();
         var context = Bytes.EMPTY;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> transition = constant(CONF_CHANGE_TRANSITIONS, in.int32(), "transition");
-                case 2 -> changes.add(decodeConfChangeSingle(in.bytes()));
-                case 3 -> context = in.bytes();
+            switch (in.tag()) {
+                case VARINT + 1 -> transition = in.int32();
+                case BYTES + 2 -> changes.add(decodeConfChangeSingle(in.bytes()));
+                case BYTES + 3 -> context = in.bytes();
                 default -> in.skip();
             }
         }
-        return new ConfChangeV2(transition, changes, context);
+        return new ConfChangeV2(constant(CONF_CHANGE_TRANSITIONS, transition, "transition"), changes, context);
     }
 
     private static ConfChangeSingle decodeConfChangeSingle(Bytes bytes) {
         var in = new WireReader(bytes);
-        var type = ConfChangeType.ADD_NODE;
+        int type = 0;
         long nodeId = 0;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> type = constant(CONF_CHANGE_TYPES, in.int32(), "membership change");
-                case 2 -> nodeId = in.varint();
+            switch (in.tag()) {
+                case VARINT + 1 -> type = in.int32();
+                case VARINT + 2 -> nodeId = in.varint();
                 default -> in.skip();
             }
         }
-        return new ConfChangeSingle(type, nodeId);
+        return new ConfChangeSingle(constant(CONF_CHANGE_TYPES, type, "membership change"), nodeId);
     }
 
     static void writeSnapshot(WireWriter out, Snapshot snapshot) {
@@ -238,18 +242,18 @@ public final class RaftCodec {
 
     private static Snapshot decodeSnapshotMetadata(Bytes metadata, Bytes data) {
         var in = new WireReader(metadata);
-        var confState = ConfState.EMPTY;
+        var confState = Bytes.EMPTY;
         long index = 0;
         long term = 0;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> confState = decodeConfState(in.bytes());
-                case 2 -> index = position(in.varint(), "index");
-                case 3 -> term = position(in.varint(), "term");
+            switch (in.tag()) {
+                case BYTES + 1 -> confState = in.merged(confState);
+                case VARINT + 2 -> index = in.varint();
+                case VARINT + 3 -> term = in.varint();
                 default -> in.skip();
             }
         }
-        return new Snapshot(index, term, confState, data);
+        return new Snapshot(position(index, "index"), position(term, "term"), decodeConfState(confState), data);
     }
 
     private static void writeConfState(WireWriter out, ConfState state) {

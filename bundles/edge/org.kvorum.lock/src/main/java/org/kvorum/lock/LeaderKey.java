@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -21,11 +24,11 @@ record LeaderKey(Bytes name, Bytes key, long createRevision, long lease) {
         long lease = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> name = in.bytes();
-                case 2 -> key = in.bytes();
-                case 3 -> createRevision = in.varint();
-                case 4 -> lease = in.varint();
+            switch (in.tag()) {
+                case BYTES + 1 -> name = in.bytes();
+                case BYTES + 2 -> key = in.bytes();
+                case VARINT + 3 -> createRevision = in.varint();
+                case VARINT + 4 -> lease = in.varint();
                 default -> in.skip();
             }
         }

@@ -13,16 +13,8 @@ import org.kvorum.bytes.WireReader;
  */
 record LeaderMessage(@Nullable LeaderKey leader, Bytes value) {
     static LeaderMessage decode(Bytes message) {
-        LeaderKey leader = null;
-        Bytes value = Bytes.EMPTY;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> leader = LeaderKey.decode(in.bytes());
-                case 2 -> value = in.bytes();
-                default -> in.skip();
-            }
-        }
-        return new LeaderMessage(leader, value);
+
+        var leader = WireReader.findMessage(1, message);
+        return new LeaderMessage(leader == null ? null : LeaderKey.decode(leader), WireReader.findBytes(2, message));
     }
 }

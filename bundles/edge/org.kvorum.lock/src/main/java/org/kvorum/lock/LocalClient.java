@@ -94,6 +94,6 @@ final class LocalClient {
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {
-        return member.propose(command, command.encode(), caller.get());
+        return member.propose(command, caller.get());
     }
 }

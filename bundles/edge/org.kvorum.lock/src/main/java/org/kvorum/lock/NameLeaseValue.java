@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 
@@ -18,10 +21,10 @@ record NameLeaseValue(Bytes name, long lease, Bytes value) {
         Bytes value = Bytes.EMPTY;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> name = in.bytes();
-                case 2 -> lease = in.varint();
-                case 3 -> value = in.bytes();
+            switch (in.tag()) {
+                case BYTES + 1 -> name = in.bytes();
+                case VARINT + 2 -> lease = in.varint();
+                case BYTES + 3 -> value = in.bytes();
                 default -> in.skip();
             }
         }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.proto.v3electionpb.CampaignRequest;
@@ -70,13 +69,11 @@ final class ElectionServiceTest {
     }
 
     private void grant(long id) {
-        member.propose(new LeaseGrantRequest(60, id), Bytes.EMPTY, Caller.process())
-                .join();
+        member.propose(new LeaseGrantRequest(60, id), Caller.process()).join();
     }
 
     private void revoke(long id) {
-        member.propose(new LeaseRevokeRequest(id), Bytes.EMPTY, Caller.process())
-                .join();
+        member.propose(new LeaseRevokeRequest(id), Caller.process()).join();
     }
 
     private static CampaignResponse won(Call call) throws Exception {

@@ -38,13 +38,11 @@ final class LockServiceTest {
     }
 
     private void grant(long id) {
-        member.propose(new LeaseGrantRequest(60, id), Bytes.EMPTY, Caller.process())
-                .join();
+        member.propose(new LeaseGrantRequest(60, id), Caller.process()).join();
     }
 
     private void revoke(long id) {
-        member.propose(new LeaseRevokeRequest(id), Bytes.EMPTY, Caller.process())
-                .join();
+        member.propose(new LeaseRevokeRequest(id), Caller.process()).join();
     }
 
     private boolean exists(String key) {

@@ -90,7 +90,7 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<ApplyResult> propose(Command command, Bytes encoded, Caller caller) {
+    public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         ApplyResult result;
         if (command instanceof LeaseGrantRequest grant) {
             var granted = lessor.grant(grant.id(), grant.ttlSeconds());
@@ -119,8 +119,8 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<WriteResult> txn(TxnRequest request, Bytes encoded, Caller caller) {
-        assert TxnRequest.decode(encoded).equals(request) : "encoded is something else";
+    public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
+
         var result = store.txn(request, true);
         store.publish();
         if (result instanceof WriteResult.Refused refused) {

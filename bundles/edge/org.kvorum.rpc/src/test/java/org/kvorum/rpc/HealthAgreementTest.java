@@ -114,7 +114,7 @@ final class HealthAgreementTest {
 
     private void raise(int alarm) {
         var request = new AlarmRequest(1, fixture.member.memberId(), alarm);
-        fixture.member.propose(request, request.encode(), Caller.process()).join();
+        fixture.member.propose(request, Caller.process()).join();
     }
 
     private void agree(String tag, Map<String, Boolean> expected) throws Exception {

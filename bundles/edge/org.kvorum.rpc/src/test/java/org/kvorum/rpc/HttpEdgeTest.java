@@ -134,7 +134,7 @@ final class HttpEdgeTest {
         assertThat(get("/health?serializable=true").statusCode()).isEqualTo(200);
 
         fixture.member
-                .propose(new AlarmRequest(1, FakeMember.ID, 1), Bytes.EMPTY, Caller.process())
+                .propose(new AlarmRequest(1, FakeMember.ID, 1), Caller.process())
                 .join();
         assertThat(get("/health?serializable=true").body()).contains("ALARM NOSPACE");
         assertThat(get("/health?serializable=true&exclude=NOSPACE").statusCode())

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -19,9 +21,9 @@ record Identity(long memberId, long clusterId) {
         long clusterId = 0;
         var in = new WireReader(metadata);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> memberId = in.varint();
-                case 2 -> clusterId = in.varint();
+            switch (in.tag()) {
+                case VARINT + 1 -> memberId = in.varint();
+                case VARINT + 2 -> clusterId = in.varint();
                 default -> in.skip();
             }
         }

@@ -33,7 +33,6 @@ import org.kvorum.api.member.StorageState;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.watch.WatchHub;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
@@ -199,8 +198,8 @@ public final class RunningMember implements Member, AutoCloseable {
     // ------------------------------------------------------------ requests
 
     @Override
-    public CompletableFuture<ApplyResult> propose(Command command, Bytes encoded, Caller caller) {
-        return parts.writes.propose(command, encoded, caller);
+    public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
+        return parts.writes.propose(command, caller);
     }
 
     @Override
@@ -209,10 +208,10 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<WriteResult> txn(TxnRequest request, Bytes encoded, Caller caller) {
+    public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
         return Transactions.isReadOnly(request)
                 ? parts.reads.txn(request, caller)
-                : propose(request, encoded, caller).thenApply(result -> ((ApplyResult.Kv) result).result());
+                : propose(request, caller).thenApply(result -> ((ApplyResult.Kv) result).result());
     }
 
     @Override

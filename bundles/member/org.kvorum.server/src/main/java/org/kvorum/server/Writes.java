@@ -7,12 +7,12 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
-import org.kvorum.command.AuthCommand;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.Command;
 import org.kvorum.command.Envelope;
@@ -45,12 +45,13 @@ final class Writes implements LeaseExpiry.Log {
     }
 
     /** Proposes a command of a client. Refuses it if the quota is exceeded or the member is overloaded. */
-    CompletableFuture<ApplyResult> propose(Command command, Bytes encoded, Caller caller) {
+    CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         if (member.isOver()) {
             return refused(ErrorCode.STOPPED);
         }
-        if (command instanceof AuthCommand change && change.isNameTooLong()) {
-            return refused(ErrorCode.REQUEST_TOO_LARGE);
+        var flaw = RequestChecks.replicable(command);
+        if (flaw != null) {
+            return refused(flaw);
         }
         if (!member.quota.admits(command)) {
             reportShortage();
@@ -64,9 +65,9 @@ final class Writes implements LeaseExpiry.Log {
         }
         if (command instanceof LeaseGrantRequest grant && grant.id() == 0) {
             var withId = new LeaseGrantRequest(grant.ttlSeconds(), member.ids.next() & Long.MAX_VALUE);
-            return submit(withId, withId.encode(), caller);
+            return submit(withId, caller);
         }
-        return submit(command, encoded, caller);
+        return submit(command, caller);
     }
 
     /**
@@ -82,7 +83,7 @@ final class Writes implements LeaseExpiry.Log {
 
     /** Proposes a command of the member itself. */
     CompletableFuture<ApplyResult> propose(Command command) {
-        return submit(command, command.encode(), Caller.process());
+        return submit(command, Caller.process());
     }
 
     /** Tells the cluster the name and the client URLs of this member. */
@@ -131,24 +132,18 @@ final class Writes implements LeaseExpiry.Log {
 
     private Bytes envelope(Command command) {
         var user = inLog(Caller.process());
-        return Envelope.encode(
-                member.ids.next(), user.username(), user.authRevision(), command.field(), command.encode());
+        return new Envelope(member.ids.next(), user.username(), user.authRevision(), command).encode();
     }
 
-    private CompletableFuture<ApplyResult> submit(Command command, Bytes encoded, Caller caller) {
+    private CompletableFuture<ApplyResult> submit(Command command, Caller caller) {
         if (caller.kind() == Caller.Kind.REJECTED) {
             return refused(ErrorCode.INVALID_AUTH_TOKEN);
         }
         long requestId = member.ids.next();
         var user = inLog(caller);
         var span = Tracing.step("raft");
-        var data = Envelope.encode(
-                requestId,
-                user.username(),
-                user.authRevision(),
-                command.field(),
-                encoded,
-                span == null ? Bytes.EMPTY : span.context());
+        var data = new Envelope(requestId, user.username(), user.authRevision(), command)
+                .encode(span == null ? Bytes.EMPTY : span.context());
         if (member.options.requestBytesMax() < data.length()) {
             return refused(ErrorCode.REQUEST_TOO_LARGE);
         }

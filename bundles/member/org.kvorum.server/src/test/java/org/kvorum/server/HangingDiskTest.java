@@ -36,7 +36,7 @@ final class HangingDiskTest {
             try {
                 LocalCluster.put(follower, "first", "the followers have it on disk");
                 var second = new PutRequest(Bytes.utf8("second"), Bytes.EMPTY, 0, false, false, false);
-                var unused = follower.propose(second, second.encode(), Caller.process());
+                var unused = follower.propose(second, Caller.process());
 
                 LocalCluster.await(() -> follower.leader() != 0 && follower.leader() != leader.memberId());
                 LocalCluster.put(follower, "third", "another leader takes it");

@@ -66,7 +66,7 @@ public final class Load implements AutoCloseable {
 
     public static CompletableFuture<ApplyResult> put(Member member, String key, String value) {
         var put = new PutRequest(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-        return member.propose(put, put.encode(), Caller.process());
+        return member.propose(put, Caller.process());
     }
 
     private void run() {

@@ -226,7 +226,7 @@ public final class LocalCluster implements AutoCloseable {
 
     public static void put(Member member, String key, String value) throws Exception {
         var put = new PutRequest(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-        assertThat(get(member.propose(put, put.encode(), Caller.process()))).isInstanceOf(ApplyResult.Kv.class);
+        assertThat(get(member.propose(put, Caller.process()))).isInstanceOf(ApplyResult.Kv.class);
     }
 
     /** Returns the number of keys in the member's own state. */

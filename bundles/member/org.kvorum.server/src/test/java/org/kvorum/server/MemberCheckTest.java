@@ -61,6 +61,6 @@ class MemberCheckTest {
 
     private static void raise(Member member, int alarm) throws Exception {
         var request = new AlarmRequest(1, member.memberId(), alarm);
-        LocalCluster.get(member.propose(request, request.encode(), Caller.process()));
+        LocalCluster.get(member.propose(request, Caller.process()));
     }
 }

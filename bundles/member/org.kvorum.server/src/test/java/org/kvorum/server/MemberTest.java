@@ -444,7 +444,7 @@ class MemberTest {
     }
 
     private static CompletableFuture<ApplyResult> propose(Member member, Command command) {
-        return member.propose(command, command.encode(), Caller.process());
+        return member.propose(command, Caller.process());
     }
 
     private static void assertRefused(ErrorCode error, CompletableFuture<?> future) {

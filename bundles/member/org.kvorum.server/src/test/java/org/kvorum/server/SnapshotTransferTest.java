@@ -41,8 +41,7 @@ class SnapshotTransferTest {
             put(cluster.leader(), "before", "v");
             cluster.stop("c");
             var leader = cluster.leader();
-            get(leader.propose(
-                    new LeaseGrantRequest(600, 7), new LeaseGrantRequest(600, 7).encode(), Caller.process()));
+            get(leader.propose(new LeaseGrantRequest(600, 7), Caller.process()));
             missed(leader, 7);
             long keys = keys(leader);
 
@@ -131,14 +130,14 @@ class SnapshotTransferTest {
     }
 
     private static void propose(Member member, Command command) throws Exception {
-        get(member.propose(command, command.encode(), Caller.process()));
+        get(member.propose(command, Caller.process()));
     }
 
     private static void putMany(Member member, String prefix, int count, long lease) throws Exception {
         var puts = new ArrayList<CompletableFuture<ApplyResult>>();
         for (int i = 0; i < count; i++) {
             var put = new PutRequest(Bytes.utf8(prefix + i), Bytes.utf8("v".repeat(i)), lease, false, false, false);
-            puts.add(member.propose(put, put.encode(), Caller.process()));
+            puts.add(member.propose(put, Caller.process()));
         }
         for (var put : puts) {
             get(put);

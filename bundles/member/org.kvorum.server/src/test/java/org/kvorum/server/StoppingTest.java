@@ -79,7 +79,7 @@ final class StoppingTest {
         try (var cluster = new LocalCluster(directory)) {
             var member = cluster.found("m").member("m");
             var grant = new LeaseGrantRequest(60, 7);
-            LocalCluster.get(member.propose(grant, grant.encode(), Caller.process()));
+            LocalCluster.get(member.propose(grant, Caller.process()));
 
             cluster.stop("m");
 
@@ -141,7 +141,7 @@ final class StoppingTest {
         var put = new PutRequest(Bytes.utf8("k"), Bytes.EMPTY, 0, false, false, false);
         var key = new RangeRequest(Bytes.utf8("k"), Bytes.EMPTY, 0, 0, 0, 0, false, false, false, 0, 0, 0, 0);
         return List.of(
-                () -> member.propose(put, put.encode(), Caller.process()),
+                () -> member.propose(put, Caller.process()),
                 () -> member.range(key, Caller.process()),
                 member::linearizableRead,
                 () -> member.renewLease(7, Caller.process()),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,9 +28,9 @@ record Role(String name, List<Permission> permissions) {
         var permissions = new ArrayList<Permission>();
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> name = in.string();
-                case 2 -> permissions.add(Permission.decode(in.bytes()));
+            switch (in.tag()) {
+                case BYTES + 1 -> name = in.bytes().toStringUtf8();
+                case BYTES + 2 -> permissions.add(Permission.decode(in.bytes()));
                 default -> in.skip();
             }
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,28 +30,19 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
     static User decode(Bytes message) {
         String name = "";
         Bytes password = Bytes.EMPTY;
-        boolean noPassword = false;
+        var options = Bytes.EMPTY;
         var roles = new ArrayList<String>();
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> name = in.string();
-                case 2 -> password = in.bytes();
-                case 3 -> roles.add(in.string());
-                case 4 -> {
-                    var options = new WireReader(in.bytes());
-                    while (options.next()) {
-                        if (options.field() == 1) {
-                            noPassword = options.bool();
-                        } else {
-                            options.skip();
-                        }
-                    }
-                }
+            switch (in.tag()) {
+                case BYTES + 1 -> name = in.bytes().toStringUtf8();
+                case BYTES + 2 -> password = in.bytes();
+                case BYTES + 3 -> roles.add(in.string());
+                case BYTES + 4 -> options = in.merged(options);
                 default -> in.skip();
             }
         }
-        return new User(name, password, noPassword, roles);
+        return new User(name, password, WireReader.findNumber(1, options) != 0, roles);
     }
 
     Bytes encode() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lease;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -13,10 +15,10 @@ record LeaseRecord(long id, long ttlSeconds, long remainingSeconds) {
         long remainingSeconds = 0;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> ttlSeconds = in.varint();
-                case 3 -> remainingSeconds = in.varint();
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case VARINT + 2 -> ttlSeconds = in.varint();
+                case VARINT + 3 -> remainingSeconds = in.varint();
                 default -> in.skip();
             }
         }

@@ -67,8 +67,7 @@ final class LocalKeyValue implements KeyValue {
         if (refusal != null) {
             return Failures.refused(refusal);
         }
-        return Failures.told(
-                member.txn(request, request.encode(), Caller.process()).thenApply(Results::txn));
+        return Failures.told(member.txn(request, Caller.process()).thenApply(Results::txn));
     }
 
     @Override
@@ -86,6 +85,6 @@ final class LocalKeyValue implements KeyValue {
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {
-        return Failures.told(member.propose(command, command.encode(), Caller.process()));
+        return Failures.told(member.propose(command, Caller.process()));
     }
 }

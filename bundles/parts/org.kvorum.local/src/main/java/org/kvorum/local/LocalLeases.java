@@ -112,7 +112,7 @@ final class LocalLeases implements Leases {
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {
-        return Failures.told(member.propose(command, command.encode(), Caller.process()));
+        return Failures.told(member.propose(command, Caller.process()));
     }
 
     private static KvorumException gone() {

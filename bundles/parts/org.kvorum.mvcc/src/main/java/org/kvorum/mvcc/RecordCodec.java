@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -90,11 +93,11 @@ final class RecordCodec {
         long lease = 0;
         var in = new WireReader(record);
         while (in.next()) {
-            switch (in.field()) {
-                case KEY -> key = in.bytes();
-                case 2 -> create = in.varint();
-                case 4 -> version = in.varint();
-                case LEASE -> lease = in.varint();
+            switch (in.tag()) {
+                case BYTES + KEY -> key = in.bytes();
+                case VARINT + 2 -> create = in.varint();
+                case VARINT + 4 -> version = in.varint();
+                case VARINT + LEASE -> lease = in.varint();
                 default -> in.skip();
             }
         }
@@ -102,35 +105,15 @@ final class RecordCodec {
     }
 
     static Bytes key(Bytes record) {
-        return bytesField(record, KEY);
+        return WireReader.findBytes(KEY, record);
     }
 
     static Bytes value(Bytes record) {
-        return bytesField(record, VALUE);
+        return WireReader.findBytes(VALUE, record);
     }
 
     static long lease(Bytes record) {
-        var in = new WireReader(record);
-        long lease = 0;
-        while (in.next()) {
-            if (in.field() == LEASE) {
-                lease = in.varint();
-            } else {
-                in.skip();
-            }
-        }
-        return lease;
-    }
-
-    private static Bytes bytesField(Bytes record, int field) {
-        var in = new WireReader(record);
-        while (in.next()) {
-            if (in.field() == field) {
-                return in.bytes();
-            }
-            in.skip();
-        }
-        return Bytes.EMPTY;
+        return WireReader.findNumber(LEASE, record);
     }
 
     private static int bytesSize(int length) {

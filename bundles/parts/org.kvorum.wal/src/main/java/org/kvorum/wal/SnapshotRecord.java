@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.wal;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
-import org.kvorum.raft.ConfState;
 import org.kvorum.raft.RaftCodec;
 
 /** {@code walpb.Snapshot}. */
@@ -24,15 +26,15 @@ final class SnapshotRecord {
         var in = new WireReader(data);
         long index = 0;
         long term = 0;
-        var confState = ConfState.EMPTY;
+        var confState = Bytes.EMPTY;
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> index = in.varint();
-                case 2 -> term = in.varint();
-                case 3 -> confState = RaftCodec.decodeConfState(in.bytes());
+            switch (in.tag()) {
+                case VARINT + 1 -> index = in.varint();
+                case VARINT + 2 -> term = in.varint();
+                case BYTES + 3 -> confState = in.merged(confState);
                 default -> in.skip();
             }
         }
-        return new WalSnapshot(index, term, confState);
+        return new WalSnapshot(index, term, RaftCodec.decodeConfState(confState));
     }
 }

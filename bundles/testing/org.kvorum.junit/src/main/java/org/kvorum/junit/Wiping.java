@@ -28,6 +28,6 @@ final class Wiping {
     }
 
     private static CompletableFuture<?> propose(Member member, Command command) {
-        return member.propose(command, command.encode(), Caller.process());
+        return member.propose(command, Caller.process());
     }
 }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.audit;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
@@ -14,6 +17,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.rpc.service.WatchRequest;
 
 /**
  * The keys or the name that a request concerns. Never contains a value or a password.
@@ -92,9 +96,15 @@ public record Subject(Bytes key, String text, boolean write) {
 
     /** Returns the keys that a request wants to watch; {@code null} if it is another kind of request. */
     public static @Nullable KeyRange watched(String method, Bytes request) {
-        // The first field of a request on this stream is the one to create a watch, whose first fields are the keys.
-        var create = method.equals(WATCH) ? WireReader.find(1, request) : null;
-        return create == null ? null : new KeyRange(WireReader.findBytes(1, create), WireReader.findBytes(2, create));
+        try {
+            var create = method.equals(WATCH)
+                    ? WatchRequest.decode(request, Caller.process()).create()
+                    : null;
+            return create == null ? null : create.range();
+        } catch (WireFormatException e) {
+            // The service answers with the error, and watches nothing.
+            return null;
+        }
     }
 
     /** All requests about users and roles begin with the name. */
@@ -108,19 +118,12 @@ public record Subject(Bytes key, String text, boolean write) {
     /** Returns the revision in the header of a response; 0 if there is none. */
     static long revision(Bytes response) {
         try {
+            // The header is the first field, so a long response is not read to its end.
             var in = new WireReader(response);
-            if (in.next() && in.field() == 1) {
-                var header = new WireReader(in.bytes());
-                while (header.next()) {
-                    if (header.field() == 3) {
-                        return header.varint();
-                    }
-                    header.skip();
-                }
-            }
+            return in.next() && in.tag() == BYTES + 1 ? WireReader.findNumber(3, in.bytes()) : 0;
         } catch (WireFormatException e) {
             // A response without a header, for example of another bundle's service.
+            return 0;
         }
-        return 0;
     }
 }

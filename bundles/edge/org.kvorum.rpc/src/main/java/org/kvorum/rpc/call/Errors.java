@@ -149,10 +149,14 @@ public final class Errors {
         if (cause instanceof CompactedException) {
             return of(ErrorCode.COMPACTED);
         }
-        if (cause instanceof WireFormatException) {
+        if (cause instanceof WireFormatException malformed) {
             // The same text as from grpc-go and protobuf-go.
             return new RpcException(
-                    INTERNAL, "grpc: error unmarshalling request: proto: cannot parse invalid wire-format data");
+                    INTERNAL,
+                    "grpc: error unmarshalling request: "
+                            + (malformed.isInvalidText()
+                                    ? "string field contains invalid UTF-8"
+                                    : "proto: cannot parse invalid wire-format data"));
         }
         if (cause instanceof CancellationException) {
             return new RpcException(CANCELED, "context canceled");

@@ -29,10 +29,8 @@ public final class RequestKeys {
         return switch (method) {
             case RANGE, PUT, DELETE_RANGE -> WireReader.findBytes(1, request);
             case TXN -> {
-                var compare = WireReader.findBytes(1, request);
-                yield compare.isEmpty()
-                        ? ofOperation(WireReader.findBytes(2, request))
-                        : WireReader.findBytes(COMPARE_KEY, compare);
+                var compared = WireReader.findBytes(COMPARE_KEY, WireReader.findBytes(1, request));
+                yield compared.isEmpty() ? ofOperation(WireReader.findBytes(2, request)) : compared;
             }
             default -> Bytes.EMPTY;
         };
@@ -50,10 +48,17 @@ public final class RequestKeys {
         return client + ' ' + group(method, request);
     }
 
-    /** An operation has one field. It contains a request, whose first field is the key. */
-    private static Bytes ofOperation(Bytes operation) {
-        var in = new WireReader(operation);
-        return in.next() ? WireReader.findBytes(1, in.bytes()) : Bytes.EMPTY;
+    private static Bytes ofOperation(Bytes encoded) {
+        var operation = RequestOp.decode(encoded, 1);
+        if (operation instanceof RequestOp.Put put) {
+            return put.request().key();
+        }
+        if (operation instanceof RequestOp.Range range) {
+            return range.request().key();
+        }
+        return operation instanceof RequestOp.DeleteRange delete
+                ? delete.request().key()
+                : Bytes.EMPTY;
     }
 
     /** Returns the puts of a request. Only one of the lists is executed. */

@@ -62,6 +62,7 @@ public final class AuthService implements RpcService {
     // ------------------------------------------------------------ logins
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         Calls.answer(member.linearizableRead(), reply, read -> begin().bool(
                         2, member.auth().isEnabled())
                 .varint(3, member.auth().revision())
@@ -78,7 +79,7 @@ public final class AuthService implements RpcService {
     // ------------------------------------------------------------ changes
 
     /**
-     * Returns a method whose requests are replicated as they are.
+     * Returns a method whose requests are commands.
      *
      * @param field the number of the request in etcd's {@code InternalRaftRequest}
      */
@@ -105,14 +106,13 @@ public final class AuthService implements RpcService {
         var name = WireReader.findText(1, message);
         var password = WireReader.findText(2, message);
         // As in etcd, a client may send a hash instead of a password.
-        var hash = password.isEmpty()
-                ? CompletableFuture.completedFuture(WireReader.findText(3, message))
-                : member.hashPassword(password);
+        var given = WireReader.findText(3, message);
+        var hash = password.isEmpty() ? CompletableFuture.completedFuture(given) : member.hashPassword(password);
         answer(hash.thenCompose(hashed -> propose(new AuthCommand.UserChangePassword(name, hashed), context)), reply);
     }
 
     private CompletableFuture<ApplyResult> propose(AuthCommand command, RpcContext context) {
-        return member.propose(command, command.encode(), context.caller());
+        return member.propose(command, context.caller());
     }
 
     private void answer(CompletableFuture<ApplyResult> result, UnaryReply reply) {
@@ -135,6 +135,7 @@ public final class AuthService implements RpcService {
     }
 
     private void users(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         read(reply, () -> names(member.auth().users()));
     }
 
@@ -156,6 +157,7 @@ public final class AuthService implements RpcService {
     }
 
     private void roles(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         read(reply, () -> names(member.auth().roles()));
     }
 

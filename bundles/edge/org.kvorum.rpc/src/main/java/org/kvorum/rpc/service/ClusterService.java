@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,9 +54,9 @@ public final class ClusterService implements RpcService {
         boolean learner = false;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> peerUrls.add(in.string());
-                case 2 -> learner = in.bool();
+            switch (in.tag()) {
+                case BYTES + 1 -> peerUrls.add(in.string());
+                case VARINT + 2 -> learner = in.bool();
                 default -> in.skip();
             }
         }
@@ -76,9 +79,9 @@ public final class ClusterService implements RpcService {
         var peerUrls = new ArrayList<String>();
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> peerUrls.add(in.string());
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case BYTES + 2 -> peerUrls.add(in.string());
                 default -> in.skip();
             }
         }

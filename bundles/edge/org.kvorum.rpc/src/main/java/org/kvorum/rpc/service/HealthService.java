@@ -43,6 +43,7 @@ public final class HealthService implements RpcService {
 
     /** Answers with the statuses of all services by name. The server as a whole is the only one. */
     private static void list(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         reply.send(new WireWriter(16)
                 .message(1, entry -> entry.bytesPresent(1, Bytes.EMPTY).bytesPresent(2, status(SERVING)))
                 .toBytes());
@@ -53,16 +54,7 @@ public final class HealthService implements RpcService {
     }
 
     private static String service(Bytes message) {
-        String service = "";
-        var in = new WireReader(message);
-        while (in.next()) {
-            if (in.field() == 1) {
-                service = in.string();
-            } else {
-                in.skip();
-            }
-        }
-        return service;
+        return WireReader.findText(1, message);
     }
 
     /** Sends the status once and stays open, because the status does not change while the server runs. */

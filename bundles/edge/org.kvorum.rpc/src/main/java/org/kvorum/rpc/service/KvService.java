@@ -75,7 +75,7 @@ public final class KvService implements RpcService {
     private void put(RpcContext context, Bytes message, UnaryReply reply) {
         var request = PutRequest.decode(message);
         if (!Calls.refused(RequestChecks.put(request), reply)) {
-            Calls.answer(member.propose(request, message, context.caller()), reply, this::written);
+            Calls.answer(member.propose(request, context.caller()), reply, this::written);
         }
     }
 
@@ -83,7 +83,7 @@ public final class KvService implements RpcService {
         var request = DeleteRangeRequest.decode(message);
         if (!Calls.refused(RequestChecks.deleteRange(request), reply)) {
             Calls.answer(
-                    member.propose(request, message, context.caller()),
+                    member.propose(request, context.caller()),
                     reply,
                     result -> longResponses.of(((ApplyResult.Kv) result).result()),
                     this::written);
@@ -93,13 +93,13 @@ public final class KvService implements RpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!Calls.refused(checks.txn(request), reply)) {
-            Calls.answer(member.txn(request, message, context.caller()), reply, longResponses::of, this::written);
+            Calls.answer(member.txn(request, context.caller()), reply, longResponses::of, this::written);
         }
     }
 
     private void compact(RpcContext context, Bytes message, UnaryReply reply) {
         var request = CompactionRequest.decode(message);
-        var compacted = member.propose(request, message, context.caller()).thenCompose(result -> {
+        var compacted = member.propose(request, context.caller()).thenCompose(result -> {
             var accepted = (ApplyResult.Compacted) result;
             return request.physical()
                     ? accepted.removed().thenApply(done -> accepted)

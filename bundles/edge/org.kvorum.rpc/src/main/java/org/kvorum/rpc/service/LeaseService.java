@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -58,12 +60,11 @@ public final class LeaseService implements RpcService {
 
     private void grant(RpcContext context, Bytes message, UnaryReply reply) {
         var request = LeaseGrantRequest.decode(message);
-        var encoded = message;
+
         if (request.id() == 0) {
             request = new LeaseGrantRequest(request.ttlSeconds(), random.nextLong(1, Long.MAX_VALUE));
-            encoded = request.encode();
         }
-        Calls.answer(member.propose(request, encoded, context.caller()), reply, result -> {
+        Calls.answer(member.propose(request, context.caller()), reply, result -> {
             var granted = (ApplyResult.LeaseGranted) result;
             return headers.begin(granted.revision(), 2 * LEASE_BYTES)
                     .varint(2, granted.id())
@@ -75,7 +76,7 @@ public final class LeaseService implements RpcService {
     private void revoke(RpcContext context, Bytes message, UnaryReply reply) {
         var request = LeaseRevokeRequest.decode(message);
         Calls.answer(
-                member.propose(request, message, context.caller()),
+                member.propose(request, context.caller()),
                 reply,
                 result -> headers.only(((ApplyResult.LeaseRevoked) result).revision()));
     }
@@ -85,9 +86,9 @@ public final class LeaseService implements RpcService {
         boolean keys = false;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> keys = in.bool();
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case VARINT + 2 -> keys = in.bool();
                 default -> in.skip();
             }
         }
@@ -102,6 +103,7 @@ public final class LeaseService implements RpcService {
     }
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         Calls.answer(member.leaseIds(context.caller()), reply, ids -> {
             var out = headers.begin(member.store().revision(), ids.size() * LEASE_BYTES);
             for (long id : ids) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.List;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.kv.ErrorCode;
@@ -64,7 +67,7 @@ public final class MaintenanceService implements RpcService {
         if (request.action() > DEACTIVATE || request.action() < GET) {
             reply.send(headers.only(member.store().revision()));
         } else {
-            Calls.answer(member.propose(request, message, caller), reply, result -> {
+            Calls.answer(member.propose(request, caller), reply, result -> {
                 var changed = (ApplyResult.Alarms) result;
                 return alarms(changed.alarms(), changed.revision());
             });
@@ -76,13 +79,13 @@ public final class MaintenanceService implements RpcService {
     }
 
     private void downgrade(RpcContext context, Bytes message, UnaryReply reply) {
-        long action = 0;
+        int action = 0;
         String target = "";
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> action = in.varint();
-                case 2 -> target = in.string();
+            switch (in.tag()) {
+                case VARINT + 1 -> action = in.int32();
+                case BYTES + 2 -> target = in.string();
                 default -> in.skip();
             }
         }
@@ -91,7 +94,7 @@ public final class MaintenanceService implements RpcService {
             reply.fail(Errors.of(ErrorCode.UNKNOWN_METHOD));
             return;
         }
-        Calls.answer(member.downgrade(actions[(int) action], target), reply, clusterVersion -> headers.begin(
+        Calls.answer(member.downgrade(actions[action], target), reply, clusterVersion -> headers.begin(
                         member.store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
                 .string(2, majorMinor(clusterVersion))
                 .toBytes());
@@ -111,6 +114,7 @@ public final class MaintenanceService implements RpcService {
     }
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         var status = member.status();
         var out = headers.begin(status.revision(), STATUS_BYTES)
                 .string(2, version)
@@ -147,10 +151,12 @@ public final class MaintenanceService implements RpcService {
     }
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         Calls.answer(member.defragment(), reply, done -> Bytes.EMPTY);
     }
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
         Calls.answer(member.offload(() -> member.store().hash()), reply, hash -> headers.begin(
                         member.store().revision(), ALARM_BYTES)
                 .varint(2, Integer.toUnsignedLong(hash))

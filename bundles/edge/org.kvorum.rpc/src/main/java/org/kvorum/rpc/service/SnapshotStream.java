@@ -10,6 +10,8 @@ import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.rpc.call.Errors;
 
@@ -47,6 +49,12 @@ final class SnapshotStream implements RequestStream {
 
     @Override
     public void next(Bytes request) {
+        try {
+            WireReader.check(request);
+        } catch (WireFormatException e) {
+            out.fail(Errors.of(e));
+            return;
+        }
         var unused = member.snapshot().whenComplete((opened, failure) -> {
             if (failure != null) {
                 out.fail(Errors.of(failure));

@@ -4,7 +4,6 @@ package org.kvorum.rpc.service;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.auth.Access;
-import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
@@ -19,16 +18,12 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.command.KeyRange;
 import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.limits.Accounts;
 import org.kvorum.rpc.limits.StreamWatches;
 
 /** {@code etcdserverpb.Watch}. */
 public final class WatchService implements RpcService {
-    private static final long NO_PUT = 0;
-    private static final long NO_DELETE = 1;
 
     /** The id in the answer to a request whose watch was not created. */
     private static final long NO_WATCH = -1;
@@ -62,41 +57,6 @@ public final class WatchService implements RpcService {
         return new Requests(context, member.watches().open(sink), counted, sink, responses);
     }
 
-    private static WatchCreate create(Bytes message, Caller caller) {
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        long startRevision = 0;
-        boolean progressNotify = false;
-        var filters = new ArrayList<Long>(0);
-        boolean prevKv = false;
-        long watchId = 0;
-        boolean fragment = false;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.field()) {
-                case 1 -> key = in.bytes();
-                case 2 -> rangeEnd = in.bytes();
-                case 3 -> startRevision = in.varint();
-                case 4 -> progressNotify = in.bool();
-                case 5 -> in.varints(filters::add);
-                case 6 -> prevKv = in.bool();
-                case 7 -> watchId = in.varint();
-                case 8 -> fragment = in.bool();
-                default -> in.skip();
-            }
-        }
-        return new WatchCreate(
-                new KeyRange(key, rangeEnd),
-                startRevision,
-                progressNotify,
-                filters.contains(NO_PUT),
-                filters.contains(NO_DELETE),
-                prevKv,
-                watchId,
-                fragment,
-                caller);
-    }
-
     /** Passes the requests of a stream to the hub. */
     private record Requests(
             RpcContext context, WatchStream watches, StreamWatches counted, Sink sink, ResponseStream responses)
@@ -111,23 +71,18 @@ public final class WatchService implements RpcService {
             }
         }
 
-        private void take(Bytes request) {
-            var in = new WireReader(request);
-            while (in.next()) {
-                switch (in.field()) {
-                    case 1 -> create(in.bytes());
-                    case 2 -> watches.cancel(WireReader.findNumber(1, in.bytes()));
-                    case 3 -> {
-                        in.skip();
-                        watches.requestProgress();
-                    }
-                    default -> in.skip();
-                }
+        private void take(Bytes message) {
+            var request = WatchRequest.decode(message, context.caller());
+            if (request.create() != null) {
+                create(request.create());
+            } else if (request.cancel() != null) {
+                watches.cancel(request.cancel());
+            } else if (request.progress()) {
+                watches.requestProgress();
             }
         }
 
-        private void create(Bytes message) {
-            var request = WatchService.create(message, context.caller());
+        private void create(WatchCreate request) {
             var refusal = counted.add();
             if (refusal == null) {
                 watches.create(request);

@@ -154,7 +154,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public synchronized CompletableFuture<ApplyResult> propose(Command command, Bytes encoded, Caller caller) {
+    public synchronized CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         lastProposed = command;
         var error = failure;
         if (error != null) {
@@ -176,7 +176,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<WriteResult> txn(TxnRequest request, Bytes encoded, Caller caller) {
+    public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
         // Answers on another thread, like the real member.
         return CompletableFuture.supplyAsync(() -> run(request));
     }

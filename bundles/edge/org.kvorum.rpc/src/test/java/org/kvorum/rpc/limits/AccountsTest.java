@@ -60,7 +60,7 @@ final class AccountsTest {
 
     private void store(String key, int valueBytes) {
         var request = new PutRequest(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
-        member.propose(request, request.encode(), Caller.process()).join();
+        member.propose(request, Caller.process()).join();
     }
 
     @Test
@@ -125,13 +125,13 @@ final class AccountsTest {
         limit("{\"users\": [\"a\"], \"leases\": 1}");
         var request = new LeaseGrantRequest(10, 7);
         var reply = Objects.requireNonNull(accounts.admit(GRANT, FakeContext.user("a"), request.encode(), replies));
-        member.propose(request, request.encode(), Caller.process()).join();
+        member.propose(request, Caller.process()).join();
         reply.send(new WireWriter(8).varint(2, 7).toBytes());
 
         assertThat(accounts.admit(GRANT, FakeContext.user("a"), request.encode(), replies))
                 .isNull();
         var revoke = new LeaseRevokeRequest(7);
-        member.propose(revoke, revoke.encode(), Caller.process()).join();
+        member.propose(revoke, Caller.process()).join();
         assertThat(accounts.admit(GRANT, FakeContext.user("a"), request.encode(), replies))
                 .isNotNull();
     }
@@ -141,7 +141,7 @@ final class AccountsTest {
     void leasesAreOnlyRememberedForALimit() throws IOException {
         var request = new LeaseGrantRequest(10, 7);
         var reply = Objects.requireNonNull(accounts.admit(GRANT, FakeContext.user("a"), request.encode(), replies));
-        member.propose(request, request.encode(), Caller.process()).join();
+        member.propose(request, Caller.process()).join();
         reply.send(new WireWriter(8).varint(2, 7).toBytes());
 
         limit("{\"users\": [\"a\"], \"leases\": 1}");

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.storage.Backend;
@@ -128,9 +130,9 @@ public final class Alarms {
         int kind = NONE;
         var in = new WireReader(message);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> memberId = in.varint();
-                case 2 -> kind = in.int32();
+            switch (in.tag()) {
+                case VARINT + 1 -> memberId = in.varint();
+                case VARINT + 2 -> kind = in.int32();
                 default -> in.skip();
             }
         }

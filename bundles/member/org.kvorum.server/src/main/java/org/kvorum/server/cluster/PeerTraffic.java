@@ -6,6 +6,10 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.Message;
 import org.kvorum.server.log.ConsensusLoop;
 import org.slf4j.Logger;
@@ -35,7 +39,38 @@ public final class PeerTraffic implements PeerHandler {
         if (message instanceof Message.Heartbeat && FailPoint.RAFT_DROP_HEARTBEAT.failure() != null) {
             return true;
         }
+        if (message instanceof Message.Propose forwarded) {
+            var readable = forwarded.entries().stream()
+                    .filter(entry -> isReadable(entry, forwarded.from()))
+                    .toList();
+            return readable.isEmpty()
+                    || consensus.receive(new Message.Propose(forwarded.to(), forwarded.from(), readable));
+        }
         return consensus.receive(message);
+    }
+
+    /**
+     * An entry that cannot be decoded would stop every member, again at each start. etcd 3.6 forwards some of them from its clients. A readable entry is not
+     * encoded anew, because it may contain fields of a later version. The consensus checks changes of the membership.
+     */
+    static boolean isReadable(Entry entry, long from) {
+        if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+            return true;
+        }
+        String reason;
+        try {
+            if (Envelope.decode(entry.data()).command().field() != 0) {
+                return true;
+            }
+            reason = "it contains no known request";
+        } catch (WireFormatException e) {
+            reason = e.getMessage();
+        }
+        LOG.atWarn()
+                .addKeyValue("peer-id", Long.toHexString(from))
+                .addKeyValue("reason", reason)
+                .log("dropped a forwarded proposal that members could not apply");
+        return false;
     }
 
     @Override

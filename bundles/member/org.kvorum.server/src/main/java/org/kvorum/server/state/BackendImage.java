@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -156,10 +158,10 @@ public final class BackendImage {
             var value = Bytes.EMPTY;
             var record = new WireReader(in.bytes());
             while (record.next()) {
-                switch (record.field()) {
-                    case 1 -> bucket = record.bytes();
-                    case 2 -> key = record.bytes();
-                    case 3 -> value = record.bytes();
+                switch (record.tag()) {
+                    case BYTES + 1 -> bucket = record.bytes();
+                    case BYTES + 2 -> key = record.bytes();
+                    case BYTES + 3 -> value = record.bytes();
                     default -> record.skip();
                 }
             }

@@ -63,7 +63,7 @@ final class ApplierTest {
 
     private static Entry revoke(long index, long lease) {
         var command = new LeaseRevokeRequest(lease);
-        return new Entry(1, index, EntryType.NORMAL, Envelope.encode(0, "", 0, command.field(), command.encode()));
+        return new Entry(1, index, EntryType.NORMAL, new Envelope(0, "", 0, command).encode());
     }
 
     private void assertEndedWith(String... texts) {

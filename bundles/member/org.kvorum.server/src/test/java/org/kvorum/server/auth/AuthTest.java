@@ -80,7 +80,7 @@ final class AuthTest {
     }
 
     private static CompletableFuture<?> propose(Member member, Command command, Caller caller) {
-        return member.propose(command, command.encode(), caller);
+        return member.propose(command, caller);
     }
 
     private static Caller logIn(Member member, String name) throws Exception {
@@ -160,7 +160,7 @@ final class AuthTest {
     }
 
     private static CompletableFuture<?> txn(Member member, TxnRequest request, Caller caller) {
-        return member.txn(request, request.encode(), caller);
+        return member.txn(request, caller);
     }
 
     @Test

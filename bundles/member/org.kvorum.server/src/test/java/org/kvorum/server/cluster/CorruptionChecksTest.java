@@ -44,7 +44,7 @@ class CorruptionChecksTest {
     void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithDamage(engine, store, false)) {
             var compaction = new CompactionRequest(cluster.leader().store().revision(), true);
-            get(cluster.leader().propose(compaction, compaction.encode(), Caller.process()));
+            get(cluster.leader().propose(compaction, Caller.process()));
             awaitAlarm(cluster);
         }
     }

@@ -223,7 +223,7 @@ class ReconfigurationTest {
         cluster().found("a");
         var newer = new ClusterVersionSet("3.8.0");
 
-        var unused = cluster.leader().propose(newer, newer.encode(), Caller.process());
+        var unused = cluster.leader().propose(newer, Caller.process());
 
         assertThat(get(cluster.node("a").ended()))
                 .isInstanceOf(StartException.class)

@@ -122,7 +122,7 @@ final class SkippedEntriesTest {
     /** Does not wait for an answer, because the members may stop before. */
     private static void propose(Member member, String key, String value) {
         var put = new PutRequest(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
-        CompletableFuture<?> unused = member.propose(put, put.encode(), Caller.process());
+        CompletableFuture<?> unused = member.propose(put, Caller.process());
     }
 
     private static Parts withRefusingEngine(Parts parts) {

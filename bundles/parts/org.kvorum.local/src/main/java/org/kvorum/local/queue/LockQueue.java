@@ -115,7 +115,7 @@ public final class LockQueue {
     }
 
     private CompletableFuture<WriteResult.Txn> txn(TxnRequest request) {
-        return member.txn(request, request.encode(), caller.get()).thenApply(result -> {
+        return member.txn(request, caller.get()).thenApply(result -> {
             if (result instanceof WriteResult.Refused refused) {
                 throw new RequestException(refused.error());
             }

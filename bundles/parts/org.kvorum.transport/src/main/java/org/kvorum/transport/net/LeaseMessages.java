@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.transport.LeaseReply;
@@ -39,9 +42,10 @@ public final class LeaseMessages {
         long ttl = 0;
         var in = new WireReader(bytes);
         while (in.next()) {
-            switch (in.field()) {
-                case 2 -> id = in.varint();
-                case 3 -> ttl = in.varint();
+            switch (in.tag()) {
+                case BYTES + 1 -> WireReader.check(in.bytes());
+                case VARINT + 2 -> id = in.varint();
+                case VARINT + 3 -> ttl = in.varint();
                 default -> in.skip();
             }
         }
@@ -57,16 +61,7 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseInternalRequest}. */
     public static Question readInternal(Bytes bytes) {
-        var in = new WireReader(bytes);
-        var question = new Question(0, false);
-        while (in.next()) {
-            if (in.field() == 1) {
-                question = readQuestion(in.bytes());
-            } else {
-                in.skip();
-            }
-        }
-        return question;
+        return readQuestion(WireReader.findMessageOrEmpty(1, bytes));
     }
 
     private static Question readQuestion(Bytes bytes) {
@@ -74,9 +69,9 @@ public final class LeaseMessages {
         boolean keys = false;
         var in = new WireReader(bytes);
         while (in.next()) {
-            switch (in.field()) {
-                case 1 -> id = in.varint();
-                case 2 -> keys = in.bool();
+            switch (in.tag()) {
+                case VARINT + 1 -> id = in.varint();
+                case VARINT + 2 -> keys = in.bool();
                 default -> in.skip();
             }
         }
@@ -98,16 +93,7 @@ public final class LeaseMessages {
 
     /** Reads a {@code LeaseInternalResponse}. */
     public static LeaseReply.Alive readAlive(Bytes bytes) {
-        var in = new WireReader(bytes);
-        var reply = new LeaseReply.Alive(0, 0, 0, List.of());
-        while (in.next()) {
-            if (in.field() == 1) {
-                reply = readTimeToLive(in.bytes());
-            } else {
-                in.skip();
-            }
-        }
-        return reply;
+        return readTimeToLive(WireReader.findMessageOrEmpty(1, bytes));
     }
 
     private static LeaseReply.Alive readTimeToLive(Bytes bytes) {
@@ -117,11 +103,12 @@ public final class LeaseMessages {
         List<Bytes> keys = new ArrayList<>();
         var in = new WireReader(bytes);
         while (in.next()) {
-            switch (in.field()) {
-                case 2 -> id = in.varint();
-                case 3 -> remaining = in.varint();
-                case 4 -> granted = in.varint();
-                case 5 -> keys.add(in.bytes());
+            switch (in.tag()) {
+                case BYTES + 1 -> WireReader.check(in.bytes());
+                case VARINT + 2 -> id = in.varint();
+                case VARINT + 3 -> remaining = in.varint();
+                case VARINT + 4 -> granted = in.varint();
+                case BYTES + 5 -> keys.add(in.bytes());
                 default -> in.skip();
             }
         }

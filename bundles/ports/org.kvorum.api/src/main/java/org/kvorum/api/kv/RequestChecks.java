@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.LegacyRequest;
+import org.kvorum.command.OtherCommand;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
@@ -25,6 +29,30 @@ public final class RequestChecks {
     /** Creates checks that allow this many operations in a branch of a transaction. */
     public RequestChecks(int txnOpsMax) {
         this.txnOpsMax = txnOpsMax;
+    }
+
+    /**
+     * Checks a command before it enters the log, whatever path it has taken: every member, also an etcd, must be able to apply it. The limit of operations is
+     * not checked, because it is a setting of each path.
+     */
+    public static @Nullable ErrorCode replicable(Command command) {
+        if (command instanceof PutRequest put) {
+            return put(put);
+        }
+        if (command instanceof TxnRequest txn) {
+            return txn.isTooDeep() ? ErrorCode.TOO_MANY_OPS : shape(txn, Integer.MAX_VALUE);
+        }
+        if (command instanceof DeleteRangeRequest delete) {
+            return deleteRange(delete);
+        }
+        if (command instanceof RangeRequest range) {
+            return range(range);
+        }
+        if (command instanceof AuthCommand change) {
+            return change.isNameTooLong() ? ErrorCode.REQUEST_TOO_LARGE : null;
+        }
+        // An etcd ends at an entry without a request that it knows.
+        return command instanceof OtherCommand || command instanceof LegacyRequest ? ErrorCode.UNKNOWN_METHOD : null;
     }
 
     /** Checks a read. */

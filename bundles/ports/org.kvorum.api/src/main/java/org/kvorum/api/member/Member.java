@@ -11,7 +11,6 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.watch.WatchHub;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
@@ -59,18 +58,16 @@ public interface Member {
     }
 
     /**
-     * Replicates a command; completes when this member has applied it.
-     *
-     * @param command the request
-     * @param encoded the request as received from the client, written unchanged to the log; must decode to {@code command}
+     * Replicates a command; completes when this member has applied it. The member encodes the command itself, so the log contains only its canonical form. A
+     * command that some member could not apply is refused.
      */
-    CompletableFuture<ApplyResult> propose(Command command, Bytes encoded, Caller caller);
+    CompletableFuture<ApplyResult> propose(Command command, Caller caller);
 
     /** Reads keys, linearizably unless the request is serializable. Completes at once if that is safe and cheap. */
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller);
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
-    CompletableFuture<WriteResult> txn(TxnRequest request, Bytes encoded, Caller caller);
+    CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);
 
     /** Completes when this member has applied everything that was acknowledged before the call. */
     CompletableFuture<Void> linearizableRead();
