@@ -64,30 +64,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <!-- The build does not download etcd automatically. Without this profile, the tests are compiled, but skipped with a message. -->
-    <profile>
-      <id>mixed</id>
-      <properties>
-        <mixed.operations>100000</mixed.operations>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <kvorum.etcd>${etcd}</kvorum.etcd>
-                  <kvorum.mixed.operations>${mixed.operations}</kvorum.mixed.operations>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-  </profiles>
 </project>

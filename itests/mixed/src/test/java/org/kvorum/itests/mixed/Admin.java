@@ -100,6 +100,25 @@ final class Admin {
         return new Hash(text(answer, "hash"), text(answer, "compact_revision"));
     }
 
+    /** Returns a new token. */
+    String logIn(String user, String password) throws IOException, InterruptedException {
+        var request = new JsonObject();
+        request.addProperty("name", user);
+        request.addProperty("password", password);
+        return text(post("auth/authenticate", request), "token");
+    }
+
+    /** Returns the names of all users, which needs the token of an administrator. */
+    List<String> users(String token) throws IOException, InterruptedException {
+        return strings(
+                answer(HttpRequest.newBuilder(URI.create(url + "/v3/auth/user/list"))
+                        .timeout(TIMEOUT)
+                        .header("Authorization", token)
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                        .build()),
+                "users");
+    }
+
     Versions versions() throws IOException, InterruptedException {
         var answer = answer(HttpRequest.newBuilder(URI.create(url + "/version"))
                 .timeout(TIMEOUT)

@@ -34,10 +34,10 @@ class JoinTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
+    @EnumSource(names = {"ETCD", "KVORUM"})
     void learnerCatchesUpByTheLogAndLeads(Kind founder) throws Exception {
-        // A cluster that was founded with an etcd member stays at a version that etcd supports.
-        var founders = founder == Kind.ETCD ? List.of(Kind.ETCD) : List.of(Kind.ETCD, Kind.KVORUM, Kind.KVORUM);
+
+        var founders = List.of(founder);
         try (var cluster = MixedCluster.found(directory, founders)) {
             cluster.lead(cluster.first(founder));
             putMany(cluster.leader(), "before");
@@ -47,19 +47,17 @@ class JoinTest {
             putMany(joined, "led");
             cluster.checkEqual();
             joined.terminate();
-            if (1 < cluster.members().size() - 1) {
-                putMany(cluster.leader(), "away");
-            }
+
             joined.restart();
             cluster.checkEqual();
-            cluster.awaitClusterVersion("3.5");
+            cluster.awaitClusterVersion("3.7");
         }
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
+    @EnumSource(names = {"ETCD", "KVORUM"})
     void learnerCatchesUpByASnapshotAndLeads(Kind leaderKind) throws Exception {
-        var founders = leaderKind == Kind.ETCD ? List.of(Kind.ETCD) : List.of(Kind.ETCD, Kind.KVORUM, Kind.KVORUM);
+        var founders = List.of(leaderKind);
         try (var cluster = MixedCluster.found(directory, founders, Kind::eagerSnapshots)) {
             var leader = cluster.first(leaderKind);
             cluster.lead(leader);
@@ -87,12 +85,12 @@ class JoinTest {
             assertThat(get(leader.client().getKVClient().get(bytes("leased"))).getCount())
                     .isZero();
             cluster.checkEqual();
-            cluster.awaitClusterVersion("3.5");
+            cluster.awaitClusterVersion("3.7");
         }
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
+    @EnumSource(names = {"ETCD", "KVORUM"})
     void memberThatWasAwayCatchesUpByASnapshot(Kind awayKind) throws Exception {
         var kinds = List.of(other(awayKind), other(awayKind), awayKind);
         try (var cluster = MixedCluster.found(directory, kinds, Kind::eagerSnapshots)) {
@@ -114,7 +112,7 @@ class JoinTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Kind.class)
+    @EnumSource(names = {"ETCD", "KVORUM"})
     void membersExchangeEverythingOverTls(Kind leaderKind) throws Exception {
         var kinds = List.of(leaderKind, other(leaderKind), other(leaderKind));
         try (var cluster = MixedCluster.foundWithTls(directory, kinds, Kind::eagerSnapshots)) {

@@ -1,14 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.mixed;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.StreamSupport;
 
 /** The server program of a member. */
 enum Kind {
-    ETCD("3.5"),
+    /** The release of etcd that Kvorum follows. */
+    ETCD("3.7"),
+    /** An earlier release, for tests in which the version matters. */
+    OLDER_ETCD(System.getProperty("kvorum.etcd.older", "3.6")),
+
     KVORUM("3.7");
+
+    /** Names the folder with one folder of programs for each version of etcd, such as {@code 3.7.5/etcdctl}. */
+    static final String FOLDER_VARIABLE = "KVORUM_ETCDS";
 
     private final String release;
 
@@ -25,22 +36,44 @@ enum Kind {
     List<String> eagerSnapshots() {
         return List.of(
                 "--snapshot-count=100",
-                this == ETCD ? "--experimental-snapshot-catchup-entries=10" : "--snapshot-catchup-entries=10");
+                release.equals("3.5") ? "--experimental-snapshot-catchup-entries=10" : "--snapshot-catchup-entries=10");
     }
 
     /** Returns flags that make an etcd member compare its keys with the others all the time, and raise an alarm if they differ. */
     List<String> suspicious() {
-        return this == ETCD
+        if (this == KVORUM) {
+            return List.of();
+        }
+        return release.equals("3.5")
                 ? List.of(
                         "--experimental-initial-corrupt-check",
                         "--experimental-corrupt-check-time=5s",
                         "--experimental-compact-hash-check-enabled",
                         "--experimental-compact-hash-check-time=3s")
-                : List.of();
+                : List.of(
+                        "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true",
+                        "--corrupt-check-time=5s",
+                        "--compact-hash-check-time=3s");
     }
 
+    /** Returns the server. */
     Path program() {
-        return this == ETCD ? Path.of(System.getProperty("kvorum.etcd")) : kvorum();
+        return this == KVORUM ? kvorum() : tool("etcd");
+    }
+
+    /** Returns a program of this release of etcd: {@code etcd}, {@code etcdctl} or {@code etcdutl}. */
+    Path tool(String name) {
+        var folder = Path.of(System.getenv(FOLDER_VARIABLE));
+        try (var versions = Files.newDirectoryStream(folder, release + ".*")) {
+            return StreamSupport.stream(versions.spliterator(), false)
+                    .max(Comparator.comparingInt(version ->
+                            Integer.parseInt(version.getFileName().toString().substring(release.length() + 1))))
+                    .orElseThrow(() -> new IllegalStateException(
+                            folder + " has no etcd " + release + "; itests/mixed/build-etcd builds it"))
+                    .resolve(name);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Path kvorum() {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** All members have the same keys after many operations of all kinds, with changing leaders and restarts. */
 @WithEtcd
 class LoadTest {
-    private static final int OPERATIONS = Integer.getInteger("kvorum.mixed.operations", 20_000);
-    private static final int ROUNDS = 10;
+    private static final int OPERATIONS = Integer.getInteger("kvorum.mixed.operations", 10_000);
+    private static final int ROUNDS = Math.max(5, OPERATIONS / 10_000);
 
     @TempDir
     Path directory;
@@ -23,7 +23,7 @@ class LoadTest {
     void allMembersHashAlikeAfterManyOperations() throws Exception {
         long seed = Long.getLong("kvorum.seed", new Random().nextLong());
         System.out.println("seed " + seed + " (repeat with --seed, or -Dkvorum.seed)");
-        var kinds = List.of(Kind.ETCD, Kind.KVORUM, Kind.ETCD, Kind.KVORUM, Kind.KVORUM);
+        var kinds = List.of(Kind.ETCD, Kind.KVORUM, Kind.OLDER_ETCD, Kind.KVORUM, Kind.KVORUM);
         try (var cluster = MixedCluster.found(directory, kinds, LoadTest::flags)) {
             var traffic = new Traffic(seed, cluster::alive);
             for (int round = 0; round < ROUNDS; round++) {

@@ -17,31 +17,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster of etcd is migrated to Kvorum, member by member, while clients write. */
 @WithEtcd
 class MigrationTest {
     /** Allows to return to etcd. */
-    private static final String CAP = "--max-cluster-version=3.5";
+    private static final String CAP = "--max-cluster-version=" + Kind.OLDER_ETCD.release();
 
     @TempDir
     Path directory;
 
     @Test
     void noKeyIsLostOnTheWayThereAndBack() throws Exception {
-        var founders = List.of(Kind.ETCD, Kind.ETCD, Kind.ETCD);
+        var founders = List.of(Kind.OLDER_ETCD, Kind.OLDER_ETCD, Kind.OLDER_ETCD);
         try (var cluster = MixedCluster.found(directory, founders, MigrationTest::flags);
                 var writer = new Writer(cluster)) {
             writer.start();
             replace(cluster, Kind.KVORUM, 3);
             cluster.checkEqual();
             assertThat(cluster.members()).allMatch(member -> member.kind() == Kind.KVORUM);
-            cluster.awaitClusterVersion("3.5");
+            cluster.awaitClusterVersion(Kind.OLDER_ETCD.release());
 
-            replace(cluster, Kind.ETCD, 3);
+            replace(cluster, Kind.OLDER_ETCD, 3);
             cluster.checkEqual();
-            cluster.awaitClusterVersion("3.5");
+            cluster.awaitClusterVersion(Kind.OLDER_ETCD.release());
 
             replace(cluster, Kind.KVORUM, 3);
             for (var member : cluster.members()) {
@@ -58,12 +58,12 @@ class MigrationTest {
 
     /** Only the program changes. Every other member is killed, and the others are asked to end. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void bothProgramsStartOnTheSameDataDirectory(int size) throws Exception {
-        try (var cluster = MixedCluster.found(directory, Collections.nCopies(size, Kind.ETCD), Kind::eagerSnapshots);
+    @CsvSource({"ETCD, 1", "OLDER_ETCD, 3"})
+    void bothProgramsStartOnTheSameDataDirectory(Kind etcd, int size) throws Exception {
+        try (var cluster = MixedCluster.found(directory, Collections.nCopies(size, etcd), Kind::eagerSnapshots);
                 var writer = new Writer(cluster)) {
             writer.start();
-            for (var program : List.of(Kind.KVORUM, Kind.ETCD, Kind.KVORUM, Kind.ETCD)) {
+            for (var program : List.of(Kind.KVORUM, etcd, Kind.KVORUM, etcd)) {
                 for (int i = 0; i < size; i++) {
                     var member = cluster.members().get(i);
                     writer.awaitMore(50);
@@ -75,7 +75,7 @@ class MigrationTest {
                     cluster.replaceProgram(member, program);
                 }
                 cluster.checkEqual();
-                cluster.awaitClusterVersion("3.5");
+                cluster.awaitClusterVersion(etcd.release());
             }
             writer.stop();
             cluster.checkEqual();
@@ -92,7 +92,8 @@ class MigrationTest {
         for (int i = 0; i < count; i++) {
             cluster.join(by);
             var leader = cluster.leader();
-            var leaving = leader.kind() != by ? leader : cluster.first(by == Kind.KVORUM ? Kind.ETCD : Kind.KVORUM);
+            var leaving =
+                    leader.kind() != by ? leader : cluster.first(by == Kind.KVORUM ? Kind.OLDER_ETCD : Kind.KVORUM);
             cluster.leave(leaving);
             System.out.println(leaving + " has left; " + cluster.members());
         }

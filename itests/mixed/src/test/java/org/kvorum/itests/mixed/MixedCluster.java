@@ -68,7 +68,7 @@ final class MixedCluster implements AutoCloseable {
 
     private MixedMember next(Kind kind) {
         named++;
-        var member = new MixedMember((kind == Kind.ETCD ? "e" : "k") + named, kind, directory, peerScheme);
+        var member = new MixedMember((kind == Kind.KVORUM ? "k" : "e") + named, kind, directory, peerScheme);
         members.add(member);
         return member;
     }

@@ -26,8 +26,9 @@ class StaticClusterTest {
     @TempDir
     Path directory;
 
+    /** The first member has the oldest release. */
     static List<List<Kind>> births() {
-        return List.of(List.of(Kind.ETCD, Kind.ETCD, Kind.KVORUM), List.of(Kind.ETCD, Kind.KVORUM, Kind.KVORUM));
+        return List.of(List.of(Kind.OLDER_ETCD, Kind.ETCD, Kind.KVORUM), List.of(Kind.ETCD, Kind.KVORUM, Kind.KVORUM));
     }
 
     @ParameterizedTest
@@ -57,7 +58,7 @@ class StaticClusterTest {
                 assertThat(value(member, "while")).isEqualTo(member.name() + " was away again");
             }
             cluster.checkEqual();
-            cluster.awaitClusterVersion("3.5");
+            cluster.awaitClusterVersion(cluster.members().get(0).kind().release());
         }
     }
 
@@ -69,7 +70,7 @@ class StaticClusterTest {
             assertThat(member.admin().versions().server())
                     .startsWith(member.kind().release());
         }
-        cluster.awaitClusterVersion("3.5");
+        cluster.awaitClusterVersion(cluster.members().get(0).kind().release());
     }
 
     private static void checkWriteReadWatch(MixedMember member, MixedMember leader) throws Exception {

@@ -5,13 +5,13 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
-/** Marks tests that need an etcd server. */
+/** Marks tests that need the programs of etcd. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@EnabledIfSystemProperty(
-        named = "kvorum.etcd",
-        matches = "[^$].*",
-        disabledReason = "needs an etcd server: run with -Pmixed -Detcd=/path/to/etcd")
+@EnabledIfEnvironmentVariable(
+        named = Kind.FOLDER_VARIABLE,
+        matches = ".+",
+        disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
 @interface WithEtcd {}
