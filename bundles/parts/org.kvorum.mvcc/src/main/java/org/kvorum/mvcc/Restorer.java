@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
 
 /** Rebuilds the index in one pass over all records, in the order of their revisions. */
 final class Restorer {
@@ -103,6 +105,8 @@ final class Restorer {
                     keyBytes = 0;
                 }
             }
+        } catch (WireFormatException e) {
+            throw new DamagedStoreException("a record of the keys cannot be decoded: " + e.getMessage(), e);
         }
         addAll(batch);
     }

@@ -154,6 +154,16 @@ final class BenchBackend implements Backend {
     }
 
     @Override
+    public void holdCommits() {
+        backend.holdCommits();
+    }
+
+    @Override
+    public void resumeCommits() {
+        backend.resumeCommits();
+    }
+
+    @Override
     public long diskBytes() {
         return backend.diskBytes();
     }

@@ -4,9 +4,11 @@ package org.kvorum.storage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -25,6 +27,9 @@ final class Accounts {
     /** Two meta pages, one page for the list of free pages, and one for the old version of a copied page. */
     private static final long FIXED_PAGES = 4;
 
+    /** Follows the consistent index if the counters are {@link #exact}. */
+    private static final Bytes EXACT = Bytes.of((byte) 1);
+
     /** The key of the number of allocated pages and the consistent index; no bucket has this name. */
     private static final Bytes ALLOCATED = Bytes.of((byte) 0);
 
@@ -32,6 +37,9 @@ final class Accounts {
     private final Set<Account> changed = new HashSet<>();
     private Sizes sizes = new Sizes(0, 0, 0);
     private long index;
+
+    /** Whether the counters were counted from the records, and no other program can have written since. */
+    private final boolean exact;
 
     /** The total size of a bucket's records. */
     private static final class Account {
@@ -49,23 +57,34 @@ final class Accounts {
         }
     }
 
-    private Accounts() {}
+    private Accounts(boolean exact) {
+        this.exact = exact;
+    }
 
     /**
-     * Reads the counters. If there are none, or another program has written to the store since, counts all records once.
+     * Reads the counters, or counts all records. A store that no other program writes is always counted, and must agree with its counters: the checksums of an
+     * engine do not show that records or whole buckets are missing.
      *
      * @param diskBytes the size of the store on disk. If it is smaller than the allocated pages, {@code etcdutl defrag} has removed the free ones
+     * @param shared whether etcd may have written to the store
+     * @throws DamagedStoreException if the records contradict the counters
      */
-    static Accounts open(StoreView view, long diskBytes) {
-        var accounts = new Accounts();
+    static Accounts open(StoreView view, long diskBytes, boolean shared) {
+        var accounts = new Accounts(!shared);
         accounts.index = Applied.read(view).index();
-        var allocated = view.get(BUCKET, ALLOCATED);
-        long pages = allocated == null ? 0 : allocated.longAt(0);
-        if (allocated != null && allocated.length() > Long.BYTES && allocated.longAt(Long.BYTES) == accounts.index) {
-            accounts.sizes = new Sizes(0, 0, Math.min(pages, diskBytes / Sizes.PAGE));
+        var stored = Objects.requireNonNullElse(view.get(BUCKET, ALLOCATED), Bytes.EMPTY);
+        boolean current = stored.length() >= 2 * Long.BYTES && stored.longAt(Long.BYTES) == accounts.index;
+        boolean binding = !shared && stored.length() > 2 * Long.BYTES;
+        if (binding && !current) {
+            throw new DamagedStoreException("the store has the consistent index " + accounts.index + ", but "
+                    + stored.longAt(Long.BYTES) + " was written last");
+        }
+        if (current) {
+            accounts.sizes = new Sizes(0, 0, Math.min(stored.longAt(0), diskBytes / Sizes.PAGE));
             accounts.load(view);
-        } else {
-            Bucket.all().forEach(bucket -> accounts.count(bucket, view));
+        }
+        if (!current || !shared) {
+            Bucket.all().forEach(bucket -> accounts.count(bucket, view, binding));
         }
         accounts.update();
         return accounts;
@@ -83,6 +102,9 @@ final class Accounts {
 
     /** Counts a record that will be written. */
     void put(Bucket bucket, Bytes key, Bytes value, Lookup old) {
+        if (Applied.owns(bucket, key)) {
+            return;
+        }
         var account = accounts.computeIfAbsent(bucket, Account::new);
         if (account.isBeyond(key)) {
             account.lastKey = key;
@@ -95,6 +117,9 @@ final class Accounts {
 
     /** Counts a record that will be deleted. */
     void delete(Bucket bucket, Bytes key, Lookup old) {
+        if (Applied.owns(bucket, key)) {
+            return;
+        }
         var account = accounts.computeIfAbsent(bucket, Account::new);
         if (!account.isBeyond(key)) {
             account.bytes -= old.bytes(bucket, key);
@@ -119,13 +144,18 @@ final class Accounts {
                     last == null ? number : number.concat(last).compact());
         }
         changed.clear();
-        batch.put(BUCKET, ALLOCATED, Bytes.bigEndian(sizes.allocatedPages()).concat(Bytes.bigEndian(index)));
+        batch.put(
+                BUCKET,
+                ALLOCATED,
+                Bytes.bigEndian(sizes.allocatedPages())
+                        .concat(Bytes.bigEndian(index))
+                        .concat(exact ? EXACT : Bytes.EMPTY));
     }
 
-    /** Sets the allocated pages to the used ones, and adds the changed counters to the batch. */
-    void shrink(WriteBatch batch) {
+    /** Sets the allocated pages to the used ones. The next batch stores them. */
+    void shrink() {
         sizes = new Sizes(0, 0, 0);
-        writeTo(batch, null);
+        update();
     }
 
     /** Finds the previous size of a record. */
@@ -166,15 +196,25 @@ final class Accounts {
         }
     }
 
-    private void count(Bucket bucket, StoreView view) {
+    private void count(Bucket bucket, StoreView view, boolean binding) {
         var account = new Account(bucket);
         try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
             while (cursor.next()) {
-                account.lastKey = cursor.key().compact();
+                if (Applied.owns(bucket, cursor.key())) {
+                    continue;
+                }
+                account.lastKey = cursor.key();
                 account.bytes +=
                         recordBytes(cursor.key().length(), cursor.value().length());
             }
         }
+        var known = accounts.get(bucket);
+        long written = known == null ? 0 : known.bytes;
+        if (binding && written != account.bytes) {
+            throw new DamagedStoreException("the bucket " + bucket.name() + " of the store has " + account.bytes
+                    + " bytes of records, but " + written + " were written");
+        }
+        account.lastKey = account.lastKey == null ? null : account.lastKey.compact();
         boolean outdated = view.get(BUCKET, Bytes.utf8(bucket.name())) != null;
         if (account.lastKey != null || outdated) {
             accounts.put(bucket, account);

@@ -18,6 +18,11 @@ record Applied(long index, long term) {
         return new Applied(number(view.get(Bucket.META, INDEX)), number(view.get(Bucket.META, TERM)));
     }
 
+    /** Returns whether the key is that of one of these two records. They are not counted. */
+    static boolean owns(Bucket bucket, Bytes key) {
+        return bucket.equals(Bucket.META) && (key.equals(INDEX) || key.equals(TERM));
+    }
+
     /** Returns the value if the key is one of these two records, otherwise {@code null}. */
     @Nullable
     Bytes get(Bytes key) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -27,6 +29,9 @@ import org.kvorum.bytes.Bytes;
  * <p>{@code engineLock} is held while the engine writes, and while a store is replaced; only tasks of the commit loop, migrations and {@link #close()} take it.
  */
 public final class BufferedBackend implements Backend {
+    /** How long a defragmentation waits for the readers of an older state. */
+    private static final Duration READERS_WAIT = Duration.ofSeconds(30);
+
     private final BackendOptions options;
     private final EventLoop commitLoop;
     private final BackendSeries series;
@@ -39,6 +44,12 @@ public final class BufferedBackend implements Backend {
     private volatile Applied found;
     /** Protected by {@code engineLock}. */
     private Accounts accounts;
+
+    /** Completes when all views of the engine before the current one are closed. Protected by {@code engineLock}. */
+    private CompletableFuture<Void> olderViews = CompletableFuture.completedFuture(null);
+
+    /** The growth of the file by a running defragmentation. Like the temporary file of etcd, it does not count. Protected by {@code engineLock}. */
+    private long temporaryBytes;
 
     /** Set while the backend is usable, cleared while holding {@code engineLock}. */
     private volatile @Nullable StoreMigration migration;
@@ -103,6 +114,16 @@ public final class BufferedBackend implements Backend {
     @Override
     public CompletableFuture<Void> writeBehind(WriteBatch batch) {
         return buffers.writeBehind(batch);
+    }
+
+    @Override
+    public void holdCommits() {
+        buffers.hold(true);
+    }
+
+    @Override
+    public void resumeCommits() {
+        buffers.hold(false);
     }
 
     @Override
@@ -221,6 +242,7 @@ public final class BufferedBackend implements Backend {
             store = next.store();
             found = next.applied();
             accounts = next.accounts();
+            temporaryBytes = 0;
             last = buffers.restartWith(next, found);
         } finally {
             engineLock.unlock();
@@ -277,7 +299,8 @@ public final class BufferedBackend implements Backend {
             retired.add(old);
             store = target;
             durable = targetDurable;
-            var last = buffers.continueWith(view);
+            temporaryBytes = 0;
+            var last = buffers.continueWith(view, sizes());
             return leave(old, last);
         }
 
@@ -385,7 +408,13 @@ public final class BufferedBackend implements Backend {
      */
     private void renewView(boolean flushed) {
         var fresh = new EngineView(store);
-        buffers.renewView(fresh, accounts.sizes(), flushed).release();
+        var old = buffers.renewView(fresh, sizes(), flushed);
+        old.release();
+        olderViews = CompletableFuture.allOf(olderViews, old.closed());
+    }
+
+    private Sizes sizes() {
+        return Sizes.of(store.store(), accounts, temporaryBytes);
     }
 
     /** Stops the backend after a failed write: the buffered data cannot be made durable any more. */
@@ -404,9 +433,37 @@ public final class BufferedBackend implements Backend {
         return failure;
     }
 
+    /** Runs the next step of a defragmentation when no reader holds space that the steps before have freed. */
     private void reclaim(CompletableFuture<Void> done) {
+        CompletableFuture<Void> readers;
+        engineLock.lock();
         try {
-            if (reclaimPiece()) {
+            buffers.checkUsable();
+            renewView(false);
+            readers = olderViews.copy();
+        } catch (StorageException e) {
+            done.completeExceptionally(e);
+            return;
+        } finally {
+            engineLock.unlock();
+        }
+        var timer = commitLoop.schedule(
+                READERS_WAIT,
+                () -> readers.completeExceptionally(new StorageException(
+                        "the database was not defragmented: a reader, such as a backup or a snapshot for another member, has held an older state of it for "
+                                + READERS_WAIT.toSeconds() + " s; try again when the reader has finished")));
+        var unused = readers.whenComplete((closed, timeout) -> commitLoop.execute(() -> {
+            timer.cancel();
+            reclaimAfterReaders(done, timeout);
+        }));
+    }
+
+    private void reclaimAfterReaders(CompletableFuture<Void> done, @Nullable Throwable timeout) {
+        try {
+            if (timeout != null) {
+                countWholeFile();
+                done.completeExceptionally(timeout);
+            } else if (reclaimPiece()) {
                 commitLoop.execute(() -> reclaim(done));
             } else {
                 done.complete(null);
@@ -416,25 +473,45 @@ public final class BufferedBackend implements Backend {
         }
     }
 
+    private void countWholeFile() {
+        engineLock.lock();
+        try {
+            buffers.checkUsable();
+            temporaryBytes = 0;
+            renewView(false);
+        } finally {
+            engineLock.unlock();
+        }
+    }
+
+    private long fileBytes() {
+        return store.store().databaseSize().map(DatabaseSize::bytes).orElse(0L);
+    }
+
     private boolean reclaimPiece() {
         engineLock.lock();
         try {
             buffers.checkUsable();
             FailPoint.DEFRAG_BEFORE_COPY.reach();
-            // release the shared view first, because it prevents space from being reclaimed
-            renewView(false);
+            long counted = fileBytes() - temporaryBytes;
+            temporaryBytes = 0;
             if (store.store().reclaim()) {
+                temporaryBytes = Math.max(0, fileBytes() - counted);
                 return true;
             }
             FailPoint.DEFRAG_BEFORE_RENAME.reach();
-            var batch = new WriteBatch();
-            accounts.shrink(batch);
-            try {
-                store.store().write(batch);
-                follow(batch);
-            } catch (RuntimeException | Error e) {
-                fail(e, "");
-                throw e;
+            accounts.shrink();
+            // In a file that counts itself, this write would only take new pages. The next commit stores the counters.
+            if (store.store().databaseSize().isEmpty()) {
+                var batch = new WriteBatch();
+                accounts.writeTo(batch, null);
+                try {
+                    store.store().write(batch);
+                    follow(batch);
+                } catch (RuntimeException | Error e) {
+                    fail(e, "");
+                    throw e;
+                }
             }
             renewView(false);
             return false;

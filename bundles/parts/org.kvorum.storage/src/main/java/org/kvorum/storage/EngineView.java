@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.storage.StoreView;
 
@@ -8,6 +9,7 @@ import org.kvorum.api.storage.StoreView;
 final class EngineView {
     private final OpenStore store;
     private final StoreView view;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final AtomicInteger users = new AtomicInteger(1);
 
     /** Opens a view of the store, with the caller as its first user. */
@@ -36,6 +38,12 @@ final class EngineView {
         if (users.decrementAndGet() == 0) {
             view.close();
             store.release();
+            closed.complete(null);
         }
+    }
+
+    /** Completes when the last user has released the view. */
+    CompletableFuture<Void> closed() {
+        return closed;
     }
 }

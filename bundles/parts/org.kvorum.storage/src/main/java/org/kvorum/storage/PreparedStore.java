@@ -33,7 +33,13 @@ final class PreparedStore implements Backend.Successor {
 
     private static PreparedStore counted(OpenStore store, EngineView view) {
         try {
-            return new PreparedStore(store, view, Accounts.open(view.view(), store.diskBytes()));
+            return new PreparedStore(
+                    store,
+                    view,
+                    Accounts.open(
+                            view.view(),
+                            store.diskBytes(),
+                            store.store().databaseSize().isPresent()));
         } catch (RuntimeException | Error e) {
             view.release();
             throw e;

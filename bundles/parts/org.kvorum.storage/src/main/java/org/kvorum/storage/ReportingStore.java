@@ -2,11 +2,13 @@
 package org.kvorum.storage;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -47,6 +49,11 @@ final class ReportingStore implements Store {
         } catch (DamagedStoreException e) {
             throw report.apply(e);
         }
+    }
+
+    @Override
+    public Optional<DatabaseSize> databaseSize() {
+        return store.databaseSize();
     }
 
     @Override

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import org.kvorum.api.storage.Store;
+
 /**
  * The size of etcd's database file with the records of the engine.
  *
- * @param keyBytes the size of the records in the bucket {@code key}
+ * @param keyBytes the size of the records in the bucket {@code key}; 0 if their pages are known, and included in the others
  * @param otherPages the pages of all other buckets and of the file itself
  * @param allocatedPages all pages of the file, including free ones
  */
@@ -13,6 +15,17 @@ record Sizes(long keyBytes, long otherPages, long allocatedPages) {
     private static final int PAGE_HEADER = 16;
     private static final long INLINE_MAX = PAGE / 4;
     private static final int BRANCH_FANOUT = 120;
+
+    /**
+     * Returns the sizes of the store: those of its file if it has etcd's format, otherwise the calculated ones.
+     *
+     * @param temporaryBytes the part of the file that a running defragmentation has added
+     */
+    static Sizes of(Store store, Accounts accounts, long temporaryBytes) {
+        return store.databaseSize()
+                .map(file -> new Sizes(0, file.inUseBytes() / PAGE, (file.bytes() - temporaryBytes) / PAGE))
+                .orElseGet(accounts::sizes);
+    }
 
     /** Returns the bytes in use, including uncommitted writes. */
     long inUseBytes(long keyBytesPending) {

@@ -34,6 +34,7 @@ final class WriteBuffers {
 
     private boolean appliedSinceOpen;
     private boolean divisionAllowed;
+    private boolean held;
     private boolean closed;
 
     /**
@@ -53,7 +54,7 @@ final class WriteBuffers {
     private static BackendState newState(BackendOptions options, PreparedStore store) {
         var buffer = new Buffer(Math.min(1024, options.batchLimit()));
         return new BackendState(
-                buffer, null, store.engineView(), store.accounts().sizes());
+                buffer, null, store.engineView(), Sizes.of(store.store().store(), store.accounts(), 0));
     }
 
     BackendState state() {
@@ -104,6 +105,12 @@ final class WriteBuffers {
         return active.done().copy();
     }
 
+    /** Prevents or allows commits. */
+    synchronized void hold(boolean hold) {
+        held = hold;
+        sealIfWanted();
+    }
+
     private void written(Buffer active) {
         if (active.writes() >= options.batchLimit()) {
             commitWanted = true;
@@ -124,7 +131,7 @@ final class WriteBuffers {
 
     /** Starts a commit of the active buffer if one is wanted and possible. Otherwise the end of the entry, or of the running commit, calls this again. */
     private void sealIfWanted() {
-        if (!commitWanted || state.flushing() != null || unusable != null) {
+        if (!commitWanted || held || state.flushing() != null || unusable != null) {
             return;
         }
         if (logKnown && !divisionAllowed && !state.active().atBoundary()) {
@@ -161,9 +168,9 @@ final class WriteBuffers {
     }
 
     /** Continues with a store of the same content: writes that are not committed yet go there. Returns the old view, to be released. */
-    synchronized EngineView continueWith(EngineView view) {
+    synchronized EngineView continueWith(EngineView view, Sizes sizes) {
         var old = state.engine();
-        state = new BackendState(state.active(), state.flushing(), view, state.sizes());
+        state = new BackendState(state.active(), state.flushing(), view, sizes);
         return old;
     }
 
@@ -181,7 +188,7 @@ final class WriteBuffers {
     /** Prepares a last commit, unless the last log entry is incomplete: then the log must replay it, with all entries in the same buffer. */
     synchronized void sealRest() {
         var active = state.active();
-        if (!active.isEmpty() && (!logKnown || active.atBoundary())) {
+        if (!held && !active.isEmpty() && (!logKnown || active.atBoundary())) {
             seal();
         }
     }

@@ -79,11 +79,11 @@ final class BackendModelTest {
                     background.add(backend.commit());
                 }
             }
-            background.forEach(CompletableFuture::join);
             for (int i = 0; i < views.size(); i++) {
                 check(views.get(i), expected.get(i));
                 views.get(i).close();
             }
+            background.forEach(CompletableFuture::join);
             try (var view = backend.view()) {
                 check(view, model);
             }

@@ -8,11 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -276,8 +279,9 @@ final class BufferedBackendTest {
         assertThat(unreadable.isClosed()).isTrue();
 
         var damaged = new FailingStore(Integer.MAX_VALUE);
-        damaged.write(new WriteBatch().put(Accounts.BUCKET, Bytes.of((byte) 0), Bytes.EMPTY));
-        assertThatThrownBy(() -> backend.prepare(damaged)).isInstanceOf(RuntimeException.class);
+        damaged.write(
+                new WriteBatch().put(Accounts.BUCKET, Bytes.of((byte) 0), Bytes.utf8("counters of another state")));
+        assertThatThrownBy(() -> backend.prepare(damaged)).isInstanceOf(DamagedStoreException.class);
         assertThat(damaged.isClosed()).isTrue();
     }
 
@@ -478,23 +482,80 @@ final class BufferedBackendTest {
     }
 
     @Test
-    void sizesAreCountedAgainAfterAnotherProgramHasWritten() {
-        backend.put(Bucket.KEY, key(1), Bytes.wrap(new byte[100_000]));
-        backend.put(Bucket.LEASE, key(1), Bytes.wrap(new byte[50_000]));
+    void sizeIsThatOfTheFileIfAnotherProgramMayWriteIt() {
+        store.file = new DatabaseSize(40 << 12, 30 << 12);
+        reopen();
+        put(1, "value");
         backend.applied(10, 2);
         commit();
         backend.close();
         // etcd works on the same database, and does not know the counters
-        var etcds = new WriteBatch().delete(Bucket.KEY, key(1)).delete(Bucket.LEASE, key(1));
-        new Applied(11, 2).writeTo(etcds);
-        store.write(etcds);
+        store.write(new WriteBatch().delete(Bucket.KEY, key(1)));
         backend = new BufferedBackend(store, true, OPTIONS, loop);
-        assertThat(backend.sizeBytes()).isEqualTo(20_480);
-        put(2, "value");
-        backend.applied(12, 2);
+        assertThat(backend.sizeBytes()).isEqualTo(40 << 12);
+        assertThat(backend.sizeInUseBytes()).isEqualTo(30 << 12);
+
+        backend.put(Bucket.KEY, key(2), Bytes.wrap(new byte[100_000]));
+        assertThat(backend.sizeBytes()).as("with the pending write").isGreaterThan((30 << 12) + 100_000);
+        store.file = new DatabaseSize(900 << 12, 60 << 12);
         commit();
+        assertThat(backend.sizeBytes()).isEqualTo(900 << 12);
+
+        // after a switch to another engine, the obsolete counters are no damage
+        store.file = null;
         reopen();
-        assertThat(backend.sizeBytes()).isEqualTo(20_480);
+        assertThat(backend.sizeInUseBytes()).isBetween(100_000L, 140_000L);
+    }
+
+    @Test
+    void recordsThatAnEngineHasLostAreNoticedAtTheStart() {
+        backend.put(Bucket.LEASE, key(1), key(1));
+        backend.applied(10, 2);
+        commit();
+        backend.close();
+        store.write(new WriteBatch().delete(Bucket.LEASE, key(1)));
+
+        assertThatThrownBy(() -> new BufferedBackend(store, true, OPTIONS, loop))
+                .isInstanceOf(DamagedStoreException.class)
+                .hasMessageContaining("bucket lease");
+    }
+
+    @Test
+    void defragmentationWaitsForAnOlderReaderAndSaysWhenItGivesUp() {
+        put(1, "one");
+        commit();
+        var reader = backend.view();
+        var refused = backend.defragment();
+        loop.runAll();
+        assertThat(refused).isNotDone();
+        loop.letTimePass();
+        loop.runAll();
+        assertThatThrownBy(refused::join).hasMessageContaining("the database was not defragmented");
+
+        var done = backend.defragment();
+        loop.runAll();
+        assertThat(done).isNotDone();
+        reader.close();
+        loop.runAll();
+        assertThat(done).isCompleted();
+    }
+
+    @Test
+    void heldCommitsReachTheStoreOnlyWhenResumed() {
+        backend.holdCommits();
+        put(1, "one");
+        var done = backend.commit();
+        loop.letTimePass();
+        loop.runAll();
+        assertThat(stored(1)).isNull();
+        backend.resumeCommits();
+        loop.runAll();
+        assertThat(done).isCompleted();
+
+        backend.holdCommits();
+        put(2, "two");
+        backend.close();
+        assertThat(stored(2)).isNull();
     }
 
     @Test
@@ -605,6 +666,13 @@ final class BufferedBackendTest {
         public StoreView view() {
             beforeView.run();
             return memory.view();
+        }
+
+        private @Nullable DatabaseSize file;
+
+        @Override
+        public Optional<DatabaseSize> databaseSize() {
+            return Optional.ofNullable(file);
         }
 
         @Override

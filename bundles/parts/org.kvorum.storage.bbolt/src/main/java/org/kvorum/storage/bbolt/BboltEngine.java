@@ -114,9 +114,7 @@ public final class BboltEngine implements StorageEngine {
         disk.createDirectories(directory);
         var output = new PageOutput(false);
         long root = Layout.FIRST_PAGE;
-        output.meta(
-                new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION),
-                new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION - 1));
+        output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION, Meta.NO_SEAL));
         output.page(Layout.LEAF, List.of());
         var making = directory.resolve(IN_MAKING);
         disk.delete(making);

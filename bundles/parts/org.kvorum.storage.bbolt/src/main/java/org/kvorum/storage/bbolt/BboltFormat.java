@@ -28,7 +28,7 @@ public final class BboltFormat implements SnapshotFormat {
     public long read(Disk disk, Path file, BatchConsumer consumer) throws IOException {
         try (var source = disk.openForReading(file)) {
             var batches = new Batches(consumer);
-            new TreeReader(PageFile.open(source, file, PageCache.NONE), batches::add).read();
+            new TreeReader(PageFile.open(source, file), batches::add).read();
             return batches.finish();
         }
     }

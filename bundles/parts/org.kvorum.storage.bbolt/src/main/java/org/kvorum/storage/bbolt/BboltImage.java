@@ -24,7 +24,7 @@ final class BboltImage implements SnapshotImage {
         this.meta = meta;
         this.output = new PageOutput(false);
         this.walk = new BucketWalk(view, buckets, output);
-        output.meta(meta, new Meta(meta.pageSize(), meta.root(), meta.end(), meta.transaction() - 1));
+        output.meta(meta);
     }
 
     /** Creates the image after a first pass that only counts pages. */
@@ -38,7 +38,8 @@ final class BboltImage implements SnapshotImage {
             }
             root = walk.root();
         }
-        return new BboltImage(new Meta(Layout.PAGE_BYTES, root, counted.next(), TRANSACTION), view, buckets);
+        return new BboltImage(
+                new Meta(Layout.PAGE_BYTES, root, counted.next(), TRANSACTION, counted.seal()), view, buckets);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -33,6 +35,9 @@ final class BboltStore implements Store {
     /** Reclaiming stops when at most one of this many pages is free. */
     private static final int FREE_DIVISOR = 20;
 
+    /** Reclaiming copies all data if more than one of this many pages stays free otherwise. */
+    private static final int GAPS_DIVISOR = 5;
+
     /** The number of steps without progress, because of open views or large values, after which reclaiming stops. */
     private static final int VAIN_PIECES_MAX = 4;
 
@@ -47,7 +52,14 @@ final class BboltStore implements Store {
     /** The newest state; used by the writer only. */
     private PageFile state;
 
+    /** The number of pages of the file. Only reclaiming lowers it. */
+    private long end;
+
     private boolean failed;
+
+    /** Whether this run of reclaiming has copied the data to the end of the file. */
+    private boolean copied;
+
     private int vainPieces;
 
     /** The lowest number of pages that the file has had since reclaiming started. */
@@ -67,26 +79,22 @@ final class BboltStore implements Store {
         this.fsync = fsync;
         this.space = space;
         this.state = state;
+        this.end = state.meta().end();
         this.views = new OpenViews(state);
         this.writer = new PageWriter(file, state.meta().pageSize(), space, cache);
     }
 
     /**
-     * Opens the database. If it was not closed in order, reads and checks all of it, because the free pages are those that no tree uses.
+     * Opens the database without changing it. Reads and checks all of it: the free pages are those that no tree uses. A list of free pages has no checksum, so
+     * it is neither read nor written.
      */
     static BboltStore open(DiskFile file, Path path, AutoCloseable lock, StoreOptions options) throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
         var cache = new PageCache((int) Math.min(1 << 24, cached));
-        var state = PageFile.open(file, path, cache);
-        var listed = FreeList.usedPages(state);
-        var used = listed.isPresent() ? listed.get() : new TreeReader(state, (bucket, key, value) -> {}).read();
-        var store = new BboltStore(file, path, lock, options.fsync(), cache, state, new PageSpace(used));
-        if (state.meta().freelist() != Meta.NO_FREELIST) {
-            // The next transaction makes the list obsolete, and may overwrite it, so remove it from the meta page
-            // first.
-            store.finish(state.root());
-        }
-        return store;
+        var state = PageFile.open(file, path);
+        var reader = new TreeReader(state, null);
+        var space = new PageSpace(reader.read(), reader.sums());
+        return new BboltStore(file, path, lock, options.fsync(), cache, state.verifiedBy(reader.sums(), cache), space);
     }
 
     @Override
@@ -124,64 +132,75 @@ final class BboltStore implements Store {
         }
     }
 
-    /** Moves the last pages of the file into free space, and truncates the file when no view needs them any more. */
+    @Override
+    public Optional<DatabaseSize> databaseSize() {
+        long pageSize = state.meta().pageSize();
+        return Optional.of(new DatabaseSize(end * pageSize, space.usedPages() * pageSize));
+    }
+
+    /**
+     * Moves the last pages of the file into free space, and truncates the file when no view needs them any more. If the gaps are too small for the large
+     * values at the end, it first joins them by copying all data behind the end.
+     */
     @Override
     public boolean reclaim() {
         space.free(views.oldest());
-        int before = space.end();
-        int free = before - space.usedPages();
-        if (free > before / FREE_DIVISOR) {
-            var buckets = new TreeMap<Bytes, Changes>();
-            try {
-                new TreeCursor(state, state.read(state.root()), Bytes.EMPTY, Bytes.EMPTY)
-                        .forEachRemaining(name -> buckets.put(name, new Changes()));
-            } catch (IOException e) {
-                throw failure("read", e);
-            }
-            commit(buckets, Math.max(Layout.FIRST_PAGE, space.tail(PIECE_PAGES)));
+        if (space.end() - space.usedPages() > space.end() / FREE_DIVISOR) {
+            moveFrom(Math.max(Layout.FIRST_PAGE, space.tail(PIECE_PAGES)));
         }
-        // the pages are free after the next transaction, and the file may be truncated after one more
-        commit(new TreeMap<>(), TreeUpdate.NOWHERE);
-        commit(new TreeMap<>(), TreeUpdate.NOWHERE);
-        try {
-            file.truncate((long) space.end() * state.meta().pageSize());
-        } catch (IOException e) {
-            throw failure("truncate", e);
-        }
+        truncate();
         // The lowest end counts, and not the previous one: otherwise, a file that grows and shrinks in turn would never
         // be finished.
         vainPieces = space.end() < lowestEnd ? 0 : vainPieces + 1;
         lowestEnd = Math.min(lowestEnd, space.end());
-        boolean more = space.end() - space.usedPages() > space.end() / FREE_DIVISOR && vainPieces < VAIN_PIECES_MAX;
-        if (!more) {
-            vainPieces = 0;
-            lowestEnd = Integer.MAX_VALUE;
+        boolean done = space.end() - space.usedPages() <= space.end() / FREE_DIVISOR;
+        if (!done && vainPieces < VAIN_PIECES_MAX) {
+            return true;
         }
-        return more;
+        vainPieces = 0;
+        lowestEnd = Integer.MAX_VALUE;
+        copied = !done && !copied && space.freePages() > space.end() / GAPS_DIVISOR;
+        if (copied) {
+            moveFrom(space.allocateOnlyAtTheEnd());
+        }
+        return copied;
+    }
+
+    /** Writes all pages from this one on anew. */
+    private void moveFrom(long first) {
+        var buckets = new TreeMap<Bytes, Changes>();
+        try {
+            new TreeCursor(state, state.read(state.root()), Bytes.EMPTY, Bytes.EMPTY)
+                    .forEachRemaining(name -> buckets.put(name, new Changes()));
+        } catch (IOException e) {
+            throw failure("read", e);
+        }
+        commit(buckets, first);
+    }
+
+    /** Removes the free pages at the end, first from both meta pages, then from the file. */
+    private void truncate() {
+        for (int meta = 0; meta < Layout.FIRST_PAGE; meta++) {
+            end = 0;
+            commit(new TreeMap<>(), TreeUpdate.NOWHERE);
+        }
+        try {
+            file.truncate(end * state.meta().pageSize());
+        } catch (IOException e) {
+            throw failure("truncate", e);
+        }
     }
 
     @Override
     public void close() {
         views.publish(null);
-        try (file) {
-            if (!failed) {
-                writeFreeList();
-            }
+        try {
+            file.close();
         } catch (IOException e) {
             throw failure("close", e);
         } finally {
             unlock(lock, path);
         }
-    }
-
-    private void writeFreeList() throws IOException {
-        int pageSize = state.meta().pageSize();
-        var list = FreeList.encode(space.used(), pageSize);
-        long id = space.used().length();
-        long end = id + list.remaining() / pageSize;
-        file.write(list, id * pageSize);
-        sync();
-        write(new Meta(pageSize, state.root(), id, end, state.meta().transaction() + 1));
     }
 
     static void unlock(AutoCloseable lock, Path path) {
@@ -205,6 +224,10 @@ final class BboltStore implements Store {
         }
         failed = true;
         try {
+            if (state.meta().freelist() != Meta.NO_FREELIST) {
+                // This transaction may overwrite the list that another program has written.
+                finish(state.root());
+            }
             space.free(views.oldest());
             long root = changes.isEmpty() ? state.root() : update(changes, moveFrom);
             writer.flush();
@@ -240,7 +263,8 @@ final class BboltStore implements Store {
     /** Makes the written pages the newest state. */
     private void finish(long root) throws IOException {
         long transaction = state.meta().transaction() + 1;
-        var meta = new Meta(state.meta().pageSize(), root, space.end(), transaction);
+        end = Math.max(end, space.end());
+        var meta = new Meta(state.meta().pageSize(), root, end, transaction, space.seal());
         write(meta);
         space.committed(transaction);
         state = state.after(meta);

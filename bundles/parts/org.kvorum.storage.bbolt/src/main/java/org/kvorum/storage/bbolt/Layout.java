@@ -13,7 +13,6 @@ final class Layout {
     static final int BRANCH = 0x01;
     static final int LEAF = 0x02;
     static final int META = 0x04;
-    static final int FREELIST = 0x10;
 
     /** In a branch: position u32, key size u32, child u64. In a leaf: flags u32, position u32, key size u32, value size u32. */
     static final int ELEMENT_BYTES = 16;

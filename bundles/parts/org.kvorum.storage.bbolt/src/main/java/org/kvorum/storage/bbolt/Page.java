@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.Castagnoli;
 
 /** A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order. */
 final class Page {
@@ -151,7 +152,7 @@ final class Page {
         return of(bytes, header);
     }
 
-    /** Returns a page that this program has just encoded, without checking it. */
+    /** Returns a page without checking the order of its keys: this program has just encoded it, or compares its checksum. */
     static Page written(Bytes bytes) {
         return new Page(bytes, Header.of(bytes));
     }
@@ -178,6 +179,11 @@ final class Page {
     int usedBytes() {
         int last = count() - 1;
         return last < 0 ? Layout.PAGE_HEADER_BYTES : valueAt(last) + valueSize(last);
+    }
+
+    /** Returns the CRC-32C of the used bytes. */
+    int checksum() {
+        return Castagnoli.update(0, array, offset, usedBytes());
     }
 
     /** Returns the index of the first element whose key is not less than the given one. */

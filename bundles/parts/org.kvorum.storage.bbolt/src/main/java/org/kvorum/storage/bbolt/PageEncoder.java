@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
 
 /** Encodes leaf and branch pages. */
@@ -91,5 +92,17 @@ final class PageEncoder {
             }
             data += item.key().length() + item.value().length();
         }
+    }
+
+    /** Returns {@link Page#checksum} for an encoded page. */
+    static int checksum(List<ByteBuffer> encoded, List<Item> items) {
+        var crc = new CRC32C();
+        long rest = bytes(items);
+        for (var buffer : encoded) {
+            int used = (int) Math.min(rest, buffer.remaining());
+            crc.update(buffer.slice(buffer.position(), used));
+            rest -= used;
+        }
+        return (int) crc.getValue();
     }
 }

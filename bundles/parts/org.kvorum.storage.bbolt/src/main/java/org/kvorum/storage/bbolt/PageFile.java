@@ -22,7 +22,11 @@ final class PageFile {
     private final Meta meta;
     private final PageCache cache;
 
-    private PageFile(DiskFile source, Path file, Meta meta, PageCache cache) {
+    /** {@code null} until {@link TreeReader} has checked the whole file. */
+    private final @Nullable PageSums sums;
+
+    private PageFile(DiskFile source, Path file, Meta meta, PageCache cache, @Nullable PageSums sums) {
+        this.sums = sums;
         this.source = source;
         this.file = file;
         this.meta = meta;
@@ -30,7 +34,7 @@ final class PageFile {
     }
 
     /** Opens a file and selects the valid meta page. */
-    static PageFile open(DiskFile source, Path file, PageCache cache) throws IOException {
+    static PageFile open(DiskFile source, Path file) throws IOException {
         var meta = newest(source, file);
         long size = source.size();
         if (meta.end() <= Layout.FIRST_PAGE || meta.end() > Integer.MAX_VALUE) {
@@ -41,12 +45,17 @@ final class PageFile {
             throw new SnapshotException(file + " is cut off: it has " + size + " bytes, its " + meta.end()
                     + " pages of " + meta.pageSize() + " bytes take " + meta.end() * meta.pageSize());
         }
-        return new PageFile(source, file, meta, cache);
+        return new PageFile(source, file, meta, PageCache.NONE, null);
+    }
+
+    /** Returns the same pages, each of which must have its known checksum when it is read. */
+    PageFile verifiedBy(PageSums known, PageCache used) {
+        return new PageFile(source, file, meta, used, known);
     }
 
     /** Returns the pages after a transaction that has written this meta page. */
     PageFile after(Meta next) {
-        return new PageFile(source, file, next, cache);
+        return new PageFile(source, file, next, cache, sums);
     }
 
     Meta meta() {
@@ -127,6 +136,11 @@ final class PageFile {
         return failure(file, id, meta.pageSize(), damage);
     }
 
+    /** Returns the exception for damage whose place is unknown. */
+    SnapshotException failure(String finding) {
+        return new SnapshotException(file + ": " + finding);
+    }
+
     private static SnapshotException failure(Path file, long id, int pageSize, Damage damage) {
         return new SnapshotException(file + ": page " + id + " is damaged at its byte " + damage.offset + " (byte "
                 + (id * pageSize + damage.offset) + " of the file): " + damage.getMessage());
@@ -153,7 +167,15 @@ final class PageFile {
         if (header.count() == 0) {
             checkEmpty(bytes);
         }
-        return Page.of(extended(bytes, start, (int) end), header);
+        var whole = extended(bytes, start, (int) end);
+        if (sums == null) {
+            return Page.of(whole, header);
+        }
+        var found = Page.written(whole);
+        if (!sums.matches(found)) {
+            throw new Damage(0, "its checksum has changed since it was written, or since the start of the member");
+        }
+        return found;
     }
 
     /** Checks that an empty leaf contains only zeros, as bbolt writes it. Otherwise the number of its elements was lost. */
@@ -167,11 +189,6 @@ final class PageFile {
 
     boolean contains(long id) {
         return id >= Layout.FIRST_PAGE && id < meta.end();
-    }
-
-    /** Reads bytes of the file without checking them. */
-    Bytes bytes(long start, int length) throws IOException {
-        return extended(Bytes.EMPTY, start, length);
     }
 
     /** Returns the bytes extended to the length by the following bytes of the file. */

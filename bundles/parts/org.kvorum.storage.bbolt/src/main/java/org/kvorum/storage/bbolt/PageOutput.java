@@ -6,16 +6,17 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** Assigns page ids in order, and encodes the pages unless they are only counted. */
+/** Assigns page ids in order, and encodes the pages. */
 final class PageOutput implements PageSink {
     private final boolean counting;
     private final Queue<ByteBuffer> pending = new ArrayDeque<>();
     private long next = Layout.FIRST_PAGE;
+    private long seal;
 
     /**
      * Creates the output.
      *
-     * @param counting whether to count the pages without encoding them
+     * @param counting whether to keep only the number and the checksums of the pages
      */
     PageOutput(boolean counting) {
         this.counting = counting;
@@ -36,8 +37,14 @@ final class PageOutput implements PageSink {
         return next;
     }
 
+    /** Returns the total of the checksums of the counted pages. */
+    long seal() {
+        return seal;
+    }
+
     /** Writes both meta pages. */
-    void meta(Meta meta, Meta before) {
+    void meta(Meta meta) {
+        var before = new Meta(meta.pageSize(), meta.root(), meta.end(), meta.transaction() - 1, meta.seal());
         pending.add(ByteBuffer.allocate(2 * Layout.PAGE_BYTES)
                 .put(0, meta.encode(0))
                 .put(Layout.PAGE_BYTES, before.encode(1))
@@ -49,8 +56,11 @@ final class PageOutput implements PageSink {
         long id = next;
         long pages = PageEncoder.pages(PageEncoder.bytes(items), Layout.PAGE_BYTES);
         next += pages;
-        if (!counting) {
-            pending.addAll(PageEncoder.encode(id, flags, items, pages, Layout.PAGE_BYTES));
+        var encoded = PageEncoder.encode(id, flags, items, pages, Layout.PAGE_BYTES);
+        if (counting) {
+            seal += Integer.toUnsignedLong(PageEncoder.checksum(encoded, items));
+        } else {
+            pending.addAll(encoded);
         }
         return id;
     }

@@ -19,6 +19,11 @@ final class PageSpace {
     /** The used pages, and those that older states still need. */
     private final BitSet taken;
 
+    private final PageSums sums;
+
+    /** No page before this one is allocated. */
+    private int floor;
+
     private final Deque<Removed> removed = new ArrayDeque<>();
     private List<Run> removing = new ArrayList<>();
 
@@ -34,8 +39,10 @@ final class PageSpace {
      * Creates the space.
      *
      * @param used the pages that the trees use
+     * @param sums their checksums, which this object keeps up to date
      */
-    PageSpace(BitSet used) {
+    PageSpace(BitSet used, PageSums sums) {
+        this.sums = sums;
         this.used = used;
         used.set(0, (int) Layout.FIRST_PAGE);
         this.taken = (BitSet) used.clone();
@@ -49,7 +56,7 @@ final class PageSpace {
     /** Takes the first free run of pages, or new ones at the end of the file. */
     int allocate(int pages) {
         var from = searched.floorEntry(pages);
-        int start = taken.nextClearBit(from == null ? 0 : from.getValue());
+        int start = taken.nextClearBit(Math.max(floor, from == null ? 0 : from.getValue()));
         int next = taken.nextSetBit(start);
         while (next >= 0 && next - start < pages) {
             start = taken.nextClearBit(next);
@@ -61,16 +68,37 @@ final class PageSpace {
         return start;
     }
 
+    /** Records the checksum of an allocated page. */
+    void written(int id, int checksum) {
+        sums.add(id, checksum);
+    }
+
+    /** Returns the total of the checksums of the newest state. */
+    long seal() {
+        return sums.total();
+    }
+
+    /** Leaves all free pages free until the end of the transaction. Returns the first of them. */
+    int allocateOnlyAtTheEnd() {
+        floor = end();
+        return taken.nextClearBit(0);
+    }
+
     /** Removes a page with its overflow pages from the newest state. */
     void remove(Page page) {
         int id = (int) page.id();
         var run = new Run(id, id + page.pages());
         used.clear(run.start(), run.end());
+        sums.remove(id);
         removing.add(run);
     }
 
     /** Ends the transaction that has removed pages. */
     void committed(long transaction) {
+        if (floor != 0) {
+            floor = 0;
+            searched.clear();
+        }
         if (!removing.isEmpty()) {
             removed.add(new Removed(transaction, removing));
             removing = new ArrayList<>();
@@ -85,9 +113,9 @@ final class PageSpace {
         }
     }
 
-    /** Returns the pages of the newest state, and the two meta pages. */
-    BitSet used() {
-        return used;
+    /** Returns the number of pages before the end that no state needs. */
+    int freePages() {
+        return end() - taken.cardinality();
     }
 
     /** Returns the number of pages in use. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.Castagnoli;
 
 /** Writes the pages of one transaction after the other into free space of the file. Adjacent pages reach the file in one write. */
 final class PageWriter implements PageSink {
@@ -38,7 +39,8 @@ final class PageWriter implements PageSink {
      */
     @Override
     public long page(int flags, List<Item> items) {
-        long pages = PageEncoder.pages(PageEncoder.bytes(items), pageBytes);
+        long bytes = PageEncoder.bytes(items);
+        long pages = PageEncoder.pages(bytes, pageBytes);
         int id = space.allocate(Math.toIntExact(pages));
         long position = (long) id * pageBytes;
         cache.drop(id);
@@ -46,10 +48,13 @@ final class PageWriter implements PageSink {
             if (pages == 1 && flags == Layout.LEAF && pageBytes <= PIECE_BYTES) {
                 // Not cached: most leaves are not read soon, and pages that live for seconds are expensive garbage.
                 makeRoom(position, pageBytes);
+                int start = piece.position();
                 PageEncoder.encode(id, flags, items, piece, pageBytes);
+                space.written(id, Castagnoli.update(0, piece.array(), start, (int) bytes));
                 return id;
             }
             var buffers = PageEncoder.encode(id, flags, items, pages, pageBytes);
+            space.written(id, PageEncoder.checksum(buffers, items));
             if (pages == 1) {
                 cache.keep(Page.written(Bytes.wrap(buffers.get(0).array())));
             }

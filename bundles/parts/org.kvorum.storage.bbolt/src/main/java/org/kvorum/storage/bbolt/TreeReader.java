@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
@@ -15,12 +16,18 @@ final class TreeReader {
     private static final int DEPTH_MAX = 64;
 
     private final PageFile pages;
-    private final RecordConsumer target;
+    private final @Nullable RecordConsumer target;
+    private final PageSums sums = new PageSums();
+
+    /** For all leaves of buckets, if no target keeps their records. */
+    private final byte[] buffer;
 
     /** The pages that were read. A second reference to a page means that the tree is damaged and may contain a cycle. */
     private final BitSet used = new BitSet();
 
-    TreeReader(PageFile pages, RecordConsumer target) {
+    /** Creates a reader; without a target, it only checks the file. */
+    TreeReader(PageFile pages, @Nullable RecordConsumer target) {
+        this.buffer = new byte[pages.meta().pageSize()];
         this.pages = pages;
         this.target = target;
     }
@@ -30,47 +37,69 @@ final class TreeReader {
         void accept(Bucket bucket, Bytes key, Bytes value) throws IOException;
     }
 
-    private interface LeafConsumer {
-        void accept(long id, Page leaf) throws IOException, Damage;
-    }
-
     /** Reads all buckets and returns the pages that they use, including the root. */
     BitSet read() throws IOException {
         if (!pages.contains(pages.root())) {
             throw pages.failure(0, new Damage(32, "the root is page " + Long.toUnsignedString(pages.root())));
         }
-        walk(pages.root(), Bytes.EMPTY, Bytes.EMPTY, 0, this::buckets);
+        walk(pages.read(pages.root()), Bytes.EMPTY, Bytes.EMPTY, 0, null);
+        long seal = pages.meta().seal();
+        if (seal != Meta.NO_SEAL && seal != sums.total()) {
+            throw pages.failure(
+                    "the checksum of all pages does not match that in the meta page: a page has changed since it was written");
+        }
         return used;
     }
 
+    /** Returns the checksums of the pages, after {@link #read}. */
+    PageSums sums() {
+        return sums;
+    }
+
     /**
-     * Passes on the leaves of a tree from left to right.
+     * Reads the leaves of a tree from left to right, and returns the number of levels below the page.
      *
      * @param from the lower limit of all keys, inclusive
      * @param to the upper limit, exclusive; empty for no limit
+     * @param bucket the owner of the tree; {@code null} for the tree of all buckets
      */
-    private void walk(long id, Bytes from, Bytes to, int depth, LeafConsumer consumer) throws IOException {
-        var page = pages.read(id);
+    private int walk(Page page, Bytes from, Bytes to, int depth, @Nullable Bucket bucket) throws IOException {
         try {
             use(page);
             checkInterval(page, from, to);
             if (depth == DEPTH_MAX) {
                 throw new Damage(0, "is too deep in the tree");
             }
-            if (page.leaf()) {
-                consumer.accept(id, page);
-                return;
+            if (!page.leaf()) {
+                return children(page, to, depth, bucket) + 1;
             }
-            for (int i = 0; i < page.count(); i++) {
-                long child = page.child(i);
-                if (!pages.contains(child)) {
-                    throw new Damage(page.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
-                }
-                walk(child, page.key(i), i + 1 < page.count() ? page.key(i + 1) : to, depth + 1, consumer);
+            if (bucket == null) {
+                buckets(page);
+            } else {
+                records(bucket, page);
             }
+            return 0;
         } catch (Damage e) {
-            throw pages.failure(id, e);
+            throw pages.failure(page.id(), e);
         }
+    }
+
+    /** Reads the trees below a branch. They must have the same height: a pointer that skips a level hides keys. */
+    private int children(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws IOException, Damage {
+        int height = 0;
+        for (int i = 0; i < branch.count(); i++) {
+            long child = branch.child(i);
+            if (!pages.contains(child)) {
+                throw new Damage(branch.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
+            }
+            var page = bucket != null && target == null ? pages.read(child, buffer) : pages.read(child);
+            int below = walk(page, branch.key(i), i + 1 < branch.count() ? branch.key(i + 1) : to, depth + 1, bucket);
+            if (i > 0 && below != height) {
+                throw new Damage(branch.elementAt(i) + 8, "child " + i + " has another height than the one before");
+            }
+            height = below;
+        }
+        return height;
     }
 
     private void use(Page page) throws Damage {
@@ -81,6 +110,7 @@ final class TreeReader {
             throw new Damage(0, "is part of the tree twice");
         }
         used.set(first, next);
+        sums.add(first, page.checksum());
     }
 
     private static void checkInterval(Page page, Bytes from, Bytes to) throws Damage {
@@ -96,7 +126,7 @@ final class TreeReader {
         }
     }
 
-    private void buckets(long id, Page leaf) throws IOException, Damage {
+    private void buckets(Page leaf) throws IOException, Damage {
         for (int i = 0; i < leaf.count(); i++) {
             if (!leaf.bucket(i)) {
                 throw new Damage(leaf.elementAt(i), "the root contains a record that is not a bucket");
@@ -118,7 +148,7 @@ final class TreeReader {
             throw new Damage(
                     at, "bucket " + bucket.name() + " begins at page " + Long.toUnsignedString(content.root()));
         } else {
-            walk(content.root(), Bytes.EMPTY, Bytes.EMPTY, 0, (id, leaf) -> records(bucket, leaf));
+            walk(pages.read(content.root()), Bytes.EMPTY, Bytes.EMPTY, 0, bucket);
         }
     }
 
@@ -127,7 +157,9 @@ final class TreeReader {
             if (leaf.bucket(i)) {
                 throw new Damage(leaf.elementAt(i), "bucket " + bucket.name() + " holds another bucket");
             }
-            target.accept(bucket, leaf.key(i), leaf.value(i));
+            if (target != null) {
+                target.accept(bucket, leaf.key(i), leaf.value(i));
+            }
         }
     }
 

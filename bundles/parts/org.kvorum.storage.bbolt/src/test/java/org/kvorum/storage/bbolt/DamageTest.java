@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.fail;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -24,7 +25,36 @@ final class DamageTest {
     /** A root, a tree with three levels, overflow pages, and buckets inside the root page. */
     private final Model model = model();
 
-    private final byte[] file = SnapshotFiles.write(model, dice);
+    /** Without a seal, as etcd writes it: only the structure shows damage. */
+    private final byte[] file = unsealed(SnapshotFiles.write(model, dice));
+
+    private static byte[] unsealed(byte[] file) {
+        Arrays.fill(file, Meta.SEAL_AT, PAGE, (byte) 0);
+        Arrays.fill(file, PAGE + Meta.SEAL_AT, 2 * PAGE, (byte) 0);
+        return file;
+    }
+
+    @Test
+    void refusesADamagedValueInASealedFile() {
+        var sealed = SnapshotFiles.write(model, dice);
+        sealed[new String(sealed, StandardCharsets.ISO_8859_1).indexOf("v".repeat(59)) + 5] ^= 1;
+
+        assertThatThrownBy(() -> SnapshotFiles.read(sealed)).hasMessageContaining("checksum of all pages");
+    }
+
+    @Test
+    void refusesAPointerThatSkipsALevel() {
+        var damaged = file.clone();
+        var page = ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN);
+        int top = 0;
+        for (int id = 2; id < file.length / PAGE; id += 1 + page.getInt(id * PAGE + 12)) {
+            top = page.getShort(id * PAGE + 8) == Layout.BRANCH ? id : top;
+        }
+        int child = (int) page.getLong(top * PAGE + 24);
+        page.putLong(top * PAGE + 24, page.getLong(child * PAGE + 24));
+
+        assertThatThrownBy(() -> SnapshotFiles.read(damaged)).hasMessageContaining("another height");
+    }
 
     private static Model model() {
         var model = new Model().bucket("alarm").put("meta", Bytes.utf8("term"), Bytes.bigEndian(1));
@@ -99,7 +129,7 @@ final class DamageTest {
 
     @Test
     void readsTheOtherMetaPageIfOneIsDamaged() throws IOException {
-        for (int at = 16; at < Meta.BYTES; at++) {
+        for (int at = 16; at < Meta.SEAL_AT; at++) {
             for (int start : new int[] {0, PAGE}) {
                 var damaged = file.clone();
                 damaged[start + at] ^= 0x40;
@@ -110,7 +140,7 @@ final class DamageTest {
 
     @Test
     void refusesTwoDamagedMetaPages() {
-        for (int at = 16; at < Meta.BYTES; at++) {
+        for (int at = 16; at < Meta.SEAL_AT; at++) {
             var damaged = file.clone();
             damaged[at] ^= 0x40;
             damaged[PAGE + at] ^= 0x40;
@@ -125,8 +155,8 @@ final class DamageTest {
         // the root of the older meta page is invalid, so it must not be used
         for (int newer = 0; newer <= 1; newer++) {
             var mixed = file.clone();
-            var good = new Meta(PAGE, file.length / PAGE - 1, file.length / PAGE, 9);
-            var old = new Meta(PAGE, 2, 3, 8);
+            var good = new Meta(PAGE, file.length / PAGE - 1, file.length / PAGE, 9, Meta.NO_SEAL);
+            var old = new Meta(PAGE, 2, 3, 8, Meta.NO_SEAL);
             System.arraycopy(good.encode(newer), 0, mixed, newer * PAGE, Meta.BYTES);
             System.arraycopy(old.encode(1 - newer), 0, mixed, (1 - newer) * PAGE, Meta.BYTES);
             assertThat(SnapshotFiles.read(mixed).records()).isEqualTo(model.records());
@@ -137,7 +167,7 @@ final class DamageTest {
     @ValueSource(longs = {0, 1, 2, -1, Long.MIN_VALUE, 1_000_000})
     void refusesARootOutsideTheFile(long root) {
         var wrong = file.clone();
-        var meta = new Meta(PAGE, root, file.length / PAGE, 9);
+        var meta = new Meta(PAGE, root, file.length / PAGE, 9, Meta.NO_SEAL);
         System.arraycopy(meta.encode(0), 0, wrong, 0, Meta.BYTES);
         assertThatThrownBy(() -> SnapshotFiles.read(wrong)).isInstanceOf(SnapshotException.class);
     }
@@ -146,7 +176,7 @@ final class DamageTest {
     @ValueSource(longs = {0, 2, -1, Long.MIN_VALUE, 1L << 52, 1_000_000, Integer.MAX_VALUE, 1L << 31})
     void refusesAnEndOutsideTheFile(long end) {
         var wrong = file.clone();
-        System.arraycopy(new Meta(PAGE, 3, end, 9).encode(0), 0, wrong, 0, Meta.BYTES);
+        System.arraycopy(new Meta(PAGE, 3, end, 9, Meta.NO_SEAL).encode(0), 0, wrong, 0, Meta.BYTES);
         assertThatThrownBy(() -> SnapshotFiles.read(wrong)).isInstanceOf(SnapshotException.class);
     }
 
@@ -154,8 +184,8 @@ final class DamageTest {
     @ValueSource(ints = {0, 1, 512, 5000, -4096, 1 << 30, Integer.MIN_VALUE})
     void refusesPageSizesThatCannotBe(int pageSize) {
         var wrong = file.clone();
-        System.arraycopy(new Meta(pageSize, 3, 4, 9).encode(0), 0, wrong, 0, Meta.BYTES);
-        System.arraycopy(new Meta(pageSize, 3, 4, 8).encode(1), 0, wrong, PAGE, Meta.BYTES);
+        System.arraycopy(new Meta(pageSize, 3, 4, 9, Meta.NO_SEAL).encode(0), 0, wrong, 0, Meta.BYTES);
+        System.arraycopy(new Meta(pageSize, 3, 4, 8, Meta.NO_SEAL).encode(1), 0, wrong, PAGE, Meta.BYTES);
         assertThatThrownBy(() -> SnapshotFiles.read(wrong)).isInstanceOf(SnapshotException.class);
     }
 

@@ -110,7 +110,7 @@ final class PowerFailureTest {
     private void checkEveryPage() throws IOException {
         var file = OPTIONS.directory().resolve(BboltEngine.FILE);
         try (var source = disk.openForReading(file)) {
-            var pages = PageFile.open(source, file, PageCache.NONE);
+            var pages = PageFile.open(source, file);
             assertThat(new TreeReader(pages, (bucket, key, value) -> {}).read().length())
                     .isLessThanOrEqualTo((int) pages.meta().end());
         }

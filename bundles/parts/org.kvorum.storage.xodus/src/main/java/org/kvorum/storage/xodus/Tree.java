@@ -2,12 +2,13 @@
 package org.kvorum.storage.xodus;
 
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 import jetbrains.exodus.ArrayByteIterable;
 import jetbrains.exodus.ByteIterable;
-import jetbrains.exodus.ExodusException;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -21,12 +22,17 @@ import org.kvorum.bytes.Bytes;
  *             2, key   third piece
  * </pre>
  *
- * <p>A record whose length is not exactly that of a piece is a complete value; earlier versions did not divide values.
+ * <p>Xodus has no checksums, so each value ends with the CRC-32C of its key and itself.
  *
  * @param pieces {@code null} if the bucket never had a large value
  */
 record Tree(Store records, @Nullable Store pieces) {
     static final int PIECE_BYTES = 1 << 20;
+
+    /** Returns whether the value needs more than one piece. */
+    static boolean isLarge(Bytes value) {
+        return PIECE_BYTES < value.length() + Integer.BYTES;
+    }
 
     @Nullable
     Bytes get(Transaction transaction, Bytes key) {
@@ -34,8 +40,25 @@ record Tree(Store records, @Nullable Store pieces) {
         return record == null ? null : value(transaction, key, record);
     }
 
-    /** Returns the value of the key from its record, and from its pieces if it is large. */
+    /** Returns the checked value of the key from its record, and from its pieces if it is large. */
     Bytes value(Transaction transaction, Bytes key, ByteIterable record) {
+        var stored = joined(transaction, key, record);
+        var value = stored.slice(0, Math.max(0, stored.length() - Integer.BYTES));
+        if (!stored.slice(value.length(), stored.length()).equals(checksum(key, value))) {
+            throw new DamagedStoreException(
+                    "the checksum of a record in " + records.getEnvironment().getLocation() + " does not match");
+        }
+        return value;
+    }
+
+    private static Bytes checksum(Bytes key, Bytes value) {
+        var crc = new CRC32C();
+        crc.update(key.backingArray(), key.backingOffset(), key.length());
+        crc.update(value.backingArray(), value.backingOffset(), value.length());
+        return Bytes.bigEndian(crc.getValue()).slice(Integer.BYTES, Long.BYTES);
+    }
+
+    private Bytes joined(Transaction transaction, Bytes key, ByteIterable record) {
         var others = pieces;
         int length = record.getLength() == PIECE_BYTES ? lengthInPieces(transaction, key) : 0;
         if (others == null || length == 0) {
@@ -51,13 +74,15 @@ record Tree(Store records, @Nullable Store pieces) {
             }
             piece = others.get(transaction, pieceKey(number, key));
             if (piece == null) {
-                throw new ExodusException("piece " + number + " of a large value is missing");
+                throw new DamagedStoreException("piece " + number + " of a large value in "
+                        + records.getEnvironment().getLocation() + " is missing");
             }
         }
     }
 
     /** Puts a record. For a value larger than a piece, the tree must have a second tree for pieces. */
-    void put(Transaction transaction, Bytes key, Bytes value) {
+    void put(Transaction transaction, Bytes key, Bytes plain) {
+        var value = plain.concat(checksum(key, plain));
         deletePieces(transaction, key);
         int length = value.length();
         if (length <= PIECE_BYTES || pieces == null) {

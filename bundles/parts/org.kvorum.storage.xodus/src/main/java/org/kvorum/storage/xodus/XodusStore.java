@@ -147,7 +147,7 @@ final class XodusStore implements Store {
             tree = new Tree(open(name, transaction), null);
             opened.put(write.bucket(), tree);
         }
-        if (tree.pieces() == null && Tree.PIECE_BYTES < value.length()) {
+        if (tree.pieces() == null && Tree.isLarge(value)) {
             tree = new Tree(tree.records(), open(name + PIECES, transaction));
             opened.put(write.bucket(), tree);
         }
@@ -172,7 +172,13 @@ final class XodusStore implements Store {
     }
 
     StorageException failure(String what, RuntimeException cause) {
-        if (cause instanceof DataCorruptionException) {
+        if (cause instanceof DamagedStoreException damage) {
+            return damage;
+        }
+        // Xodus follows the addresses and lengths in its files without checking them.
+        if (cause instanceof DataCorruptionException
+                || cause instanceof IndexOutOfBoundsException
+                || cause instanceof NegativeArraySizeException) {
             return new DamagedStoreException(
                     "cannot " + what + " the store in " + environment.getLocation() + " (" + cause + ")", cause);
         }

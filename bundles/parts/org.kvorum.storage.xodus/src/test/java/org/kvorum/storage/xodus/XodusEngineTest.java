@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -76,6 +78,24 @@ final class XodusEngineTest extends StorageEngineContract {
         var file = logFile();
         Files.write(file, new byte[(int) Files.size(file)]);
         assertThatThrownBy(this::open).isInstanceOf(StorageException.class).hasMessageContaining(directory.toString());
+    }
+
+    @Test
+    void changedValueIsNotServed() throws IOException {
+        try (var store = open()) {
+            store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(1), Bytes.utf8("the value")));
+        }
+        var file = directory.resolve("00000000000.xd");
+        Files.writeString(
+                file,
+                Files.readString(file, StandardCharsets.ISO_8859_1).replace("the value", "The value"),
+                StandardCharsets.ISO_8859_1);
+
+        try (var store = open();
+                var view = store.view()) {
+            assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(1)))
+                    .isInstanceOf(DamagedStoreException.class);
+        }
     }
 
     @Test

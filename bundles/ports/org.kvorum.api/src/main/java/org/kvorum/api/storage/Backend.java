@@ -47,6 +47,15 @@ public interface Backend extends AutoCloseable {
      */
     CompletableFuture<Void> writeBehind(WriteBatch batch);
 
+    /**
+     * Keeps all writes in memory until {@link #resumeCommits}. If the backend is closed before that, they are dropped, and the store is unchanged. Call it
+     * before the first write.
+     */
+    void holdCommits();
+
+    /** Ends {@link #holdCommits}. */
+    void resumeCommits();
+
     /** Returns how many writes wait for a commit. If there are too many, the apply loop pauses. */
     int pendingWrites();
 
@@ -60,7 +69,10 @@ public interface Backend extends AutoCloseable {
     /** Returns an immutable view of all writes before the call. The caller must close it. */
     StoreView view();
 
-    /** Returns the bytes allocated as etcd counts them for quota and status: whole 4 KiB pages, including freed ones until {@link #defragment}. */
+    /**
+     * Returns the bytes allocated as etcd counts them for quota and status: whole pages, including freed ones until {@link #defragment}. This is the
+     * {@link Store#databaseSize} if there is one, with room for the pending writes.
+     */
     long sizeBytes();
 
     /** Returns the bytes in use as etcd counts them. */
@@ -69,7 +81,10 @@ public interface Backend extends AutoCloseable {
     /** Returns how many bytes the engine takes on disk. */
     long diskBytes();
 
-    /** Reclaims free space while reads and writes continue; completes when done, on the commit loop. */
+    /**
+     * Reclaims free space while reads and writes continue; completes when done, on the commit loop. Waits for older views, because they hold that space, and
+     * fails with {@link StorageException} if one of them stays open for half a minute.
+     */
     CompletableFuture<Void> defragment();
 
     /**

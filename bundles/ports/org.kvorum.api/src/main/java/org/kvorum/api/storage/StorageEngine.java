@@ -26,7 +26,7 @@ public interface StorageEngine {
     }
 
     /**
-     * Opens the store in the directory, creating it if the directory is missing or empty.
+     * Opens the store in the directory, creating it if the directory is missing or empty. Opening and closing an existing store should not change its files.
      *
      * @throws StorageException if the directory contains other files, is damaged, or is locked; the message says what to do
      */

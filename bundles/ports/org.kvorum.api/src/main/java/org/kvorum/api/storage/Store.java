@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.storage;
 
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -25,6 +26,14 @@ public interface Store extends AutoCloseable {
 
     /** Returns the bytes used on disk, or in memory for an engine without files. */
     long diskBytes();
+
+    /**
+     * Returns the size of the file if the store is a database that etcd may open and change; quota and status then use it. Empty for all other engines,
+     * for which the backend calculates the size. Called by the writer.
+     */
+    default Optional<DatabaseSize> databaseSize() {
+        return Optional.empty();
+    }
 
     /**
      * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them; readers continue. Blocks for about a tenth
