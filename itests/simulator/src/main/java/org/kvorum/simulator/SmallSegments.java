@@ -13,6 +13,7 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.Snapshot;
 
 /** The real log with very small segments, so that a short run creates and purges many. */
 record SmallSegments(WalFactory wals, int segmentBytes) implements WalFactory {
@@ -45,6 +46,11 @@ record SmallSegments(WalFactory wals, int segmentBytes) implements WalFactory {
     @Override
     public Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException {
         return wals.newestSnapshot(disk, small(options), upTo);
+    }
+
+    @Override
+    public Optional<Snapshot> readSnapshot(Disk disk, WalOptions options, WalSnapshot record) throws IOException {
+        return wals.readSnapshot(disk, small(options), record);
     }
 
     @Override

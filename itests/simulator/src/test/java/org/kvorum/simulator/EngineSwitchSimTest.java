@@ -148,7 +148,9 @@ final class EngineSwitchSimTest {
             try {
                 var disk = machine.environment().disk();
                 var member = Path.of("/data/member");
-                return Stream.concat(disk.list(member).stream(), disk.list(member.resolve("snap")).stream())
+                return Stream.concat(
+                                disk.list(member.resolve("kvorum")).stream(),
+                                disk.list(member.resolve("snap")).stream())
                         .filter(name -> name.equals("db") || name.startsWith("bbolt"))
                         .collect(Collectors.toSet());
             } catch (IOException e) {

@@ -116,7 +116,8 @@ enum Mutant implements Sabotage {
                                 forgetful(recovery.wal(), recovery.hardState().term()),
                                 recovery.metadata(),
                                 recovery.hardState(),
-                                recovery.entries())
+                                recovery.entries(),
+                                recovery.snapshots())
                         : result;
             }));
         }
@@ -239,14 +240,17 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             var disk = wrap(Disk.class, parts.environment().disk(), (method, arguments, call) -> {
-                if (method.equals("syncDirectory") && arguments[0] instanceof Path path && path.endsWith("snap")) {
+                if (method.equals("syncDirectory")
+                        && arguments[0] instanceof Path path
+                        && (path.endsWith("snap") || path.endsWith("kvorum"))) {
                     return null;
                 }
                 var result = call.with(arguments);
                 return result instanceof DiskFile file
                                 && arguments[0] instanceof Path path
                                 && path.getParent() != null
-                                && path.getParent().endsWith("snap")
+                                && (path.getParent().endsWith("snap")
+                                        || path.toString().endsWith(".image"))
                         ? wrap(
                                 DiskFile.class,
                                 file,
@@ -641,7 +645,8 @@ enum Mutant implements Sabotage {
                             wrap(Wal.class, recovery.wal(), instead),
                             recovery.metadata(),
                             recovery.hardState(),
-                            recovery.entries())
+                            recovery.entries(),
+                            recovery.snapshots())
                     : result;
         });
     }

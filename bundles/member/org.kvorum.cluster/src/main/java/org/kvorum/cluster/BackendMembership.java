@@ -25,9 +25,13 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.command.DowngradeInfoSet;
+import org.kvorum.command.Envelope;
 import org.kvorum.command.LegacyRequest;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+import org.kvorum.raft.RaftCodec;
 
 /**
  * Stores the membership in the buckets for members, removed members and the cluster, and a summary of it in the metadata, from which etcd reads how to open the
@@ -48,6 +52,9 @@ final class BackendMembership implements Membership {
     private final Backend backend;
     private final int learnersMax;
     private volatile Image image;
+
+    /** Whether entries are applied to {@link #image} only. */
+    private boolean replaying;
 
     BackendMembership(Backend backend, int learnersMax) {
         this.backend = backend;
@@ -125,20 +132,90 @@ final class BackendMembership implements Membership {
             return;
         }
         var told = LegacyStore.decode(legacyStore);
-        if (told.members().isEmpty()) {
+        if (!told.members().isEmpty()) {
+            correct(told.members(), told.removed());
+        }
+    }
+
+    @Override
+    public void recoverLegacy(Bytes legacyStore, List<Entry> applied) {
+        var stored = image;
+        var told = legacyStore.isEmpty() ? new LegacyStore(List.of(), Set.of(), "") : LegacyStore.decode(legacyStore);
+        image = new Image(new TreeMap<>(Long::compareUnsigned), told.removed(), told.version(), "");
+        Image replayed;
+        replaying = true;
+        try {
+            told.members().forEach(this::store);
+            applied.forEach(entry -> replay(entry, stored));
+            replayed = image;
+        } finally {
+            replaying = false;
+            image = stored;
+        }
+        correct(replayed.members.values(), replayed.removed);
+        if (stored.clusterVersion.isEmpty() && !replayed.clusterVersion.isEmpty()) {
+            apply(new ClusterVersionSet(replayed.clusterVersion));
+        }
+    }
+
+    private void replay(Entry entry, Image stored) {
+        if (entry.type() == EntryType.CONF_CHANGE) {
+            var change = RaftCodec.decodeConfChange(entry.data());
+            boolean known = stored.members.containsKey(change.nodeId()) || stored.removed.contains(change.nodeId());
+            // The limit of learners may have been higher then.
+            if (validate(change)
+                    .filter(refusal -> !known || refusal != ErrorCode.TOO_MANY_LEARNERS)
+                    .isEmpty()) {
+                apply(change);
+            }
             return;
         }
-        for (var member : told.members()) {
-            if (!member.equals(image.members.get(member.id()))) {
-                store(member);
-            }
+        var command = Envelope.decode(entry.data()).command();
+        if (command instanceof LegacyRequest request) {
+            apply(request);
+        } else if (command instanceof ClusterMemberAttrSet attributes) {
+            apply(attributes);
+        } else if (command instanceof ClusterVersionSet version) {
+            apply(version);
         }
-        for (var member : members()) {
-            if (told.members().stream().noneMatch(kept -> kept.id() == member.id())) {
-                remove(member.id());
-            }
+    }
+
+    /** Replaces the members and the removed ids; writes only what differs. */
+    private void correct(Collection<MemberInfo> members, Set<Long> removed) {
+        var before = image;
+        var next = new TreeMap<Long, MemberInfo>(Long::compareUnsigned);
+        members.forEach(member -> next.put(member.id(), member));
+        if (next.equals(before.members) && removed.equals(before.removed)) {
+            return;
         }
-        told.removed().stream().filter(id -> !image.removed.contains(id)).forEach(this::remove);
+        before.members.keySet().stream()
+                .filter(id -> !next.containsKey(id))
+                .forEach(id -> delete(Bucket.MEMBERS, key(id)));
+        before.removed.stream()
+                .filter(id -> !removed.contains(id))
+                .sorted()
+                .forEach(id -> delete(Bucket.MEMBERS_REMOVED, key(id)));
+        removed.stream().sorted().forEach(id -> put(Bucket.MEMBERS_REMOVED, key(id), REMOVED));
+        next.values().forEach(member -> put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode()));
+        image = new Image(next, removed, before.clusterVersion, before.downgradeTarget);
+        summarize();
+    }
+
+    @Override
+    public Optional<String> legacyKey(Bytes legacyStore) {
+        return legacyStore.isEmpty() ? Optional.empty() : LegacyStore.firstKey(legacyStore);
+    }
+
+    private void put(Bucket bucket, Bytes key, Bytes value) {
+        if (!replaying) {
+            backend.put(bucket, key, value);
+        }
+    }
+
+    private void delete(Bucket bucket, Bytes key) {
+        if (!replaying) {
+            backend.delete(bucket, key);
+        }
     }
 
     /** Returns whether the cluster may have members before 3.6, which store the membership in two formats and trust the older one. */
@@ -148,8 +225,8 @@ final class BackendMembership implements Membership {
     }
 
     private void remove(long id) {
-        backend.delete(Bucket.MEMBERS, key(id));
-        backend.put(Bucket.MEMBERS_REMOVED, key(id), REMOVED);
+        delete(Bucket.MEMBERS, key(id));
+        put(Bucket.MEMBERS_REMOVED, key(id), REMOVED);
         image = image.without(id);
         summarize();
     }
@@ -244,7 +321,7 @@ final class BackendMembership implements Membership {
 
     @Override
     public void apply(ClusterVersionSet version) {
-        backend.put(Bucket.CLUSTER, CLUSTER_VERSION, Bytes.utf8(version.version()));
+        put(Bucket.CLUSTER, CLUSTER_VERSION, Bytes.utf8(version.version()));
         image = new Image(image.members, image.removed, version.version(), image.downgradeTarget);
         summarize();
     }
@@ -255,7 +332,7 @@ final class BackendMembership implements Membership {
         var target = downgrade.enabled() ? downgrade.version() : "";
         json.addProperty("target-version", target);
         json.addProperty("enabled", downgrade.enabled());
-        backend.put(Bucket.CLUSTER, DOWNGRADE, Bytes.utf8(json.toString()));
+        put(Bucket.CLUSTER, DOWNGRADE, Bytes.utf8(json.toString()));
         image = new Image(image.members, image.removed, image.clusterVersion, target);
     }
 
@@ -285,7 +362,7 @@ final class BackendMembership implements Membership {
     }
 
     private void store(MemberInfo member) {
-        backend.put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode());
+        put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode());
         image = image.with(member);
         summarize();
     }
@@ -295,11 +372,11 @@ final class BackendMembership implements Membership {
         addIds(json, "voters", confState().voters());
         addIds(json, "learners", confState().learners());
         json.addProperty("auto_leave", false);
-        backend.put(Bucket.META, CONF_STATE, Bytes.utf8(json.toString()));
+        put(Bucket.META, CONF_STATE, Bytes.utf8(json.toString()));
         if (isBeforeOneStore(image.clusterVersion)) {
-            backend.delete(Bucket.META, STORAGE_VERSION);
+            delete(Bucket.META, STORAGE_VERSION);
         } else {
-            backend.put(Bucket.META, STORAGE_VERSION, Bytes.utf8(image.clusterVersion));
+            put(Bucket.META, STORAGE_VERSION, Bytes.utf8(image.clusterVersion));
         }
     }
 

@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
@@ -156,20 +159,36 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
      * @throws IllegalArgumentException if the data is malformed
      */
     static LegacyStore decode(Bytes data) {
+        return read(data, LegacyStore::membership);
+    }
+
+    /**
+     * Returns the path of a key, user or role; empty if there are none.
+     *
+     * @throws IllegalArgumentException if the data is malformed
+     */
+    static Optional<String> firstKey(Bytes data) {
+        return read(data, root -> {
+            var tops = new ArrayList<@Nullable JsonObject>();
+            tops.add(child(root, "1"));
+            // The folders for users and roles stay when they are empty.
+            var auth = child(root, "2");
+            names(auth).forEach(name -> tops.add(child(auth, name)));
+            return tops.stream()
+                    .filter(Objects::nonNull)
+                    .flatMap(top ->
+                            names(top).stream().map(name -> top.get("Path").getAsString() + "/" + name))
+                    .findFirst();
+        });
+    }
+
+    private static <T> T read(Bytes data, Function<JsonObject, T> reader) {
         try {
             var root = JsonParser.parseString(data.toStringUtf8()).getAsJsonObject();
             if (!root.has("Root")) {
                 throw new IllegalArgumentException("no root in the membership of a snapshot");
             }
-            var cluster = child(root.getAsJsonObject("Root"), "0");
-            var members = new ArrayList<MemberInfo>();
-            var listed = child(cluster, "members");
-            for (var hex : names(listed)) {
-                members.add(member(Long.parseUnsignedLong(hex, 16), child(listed, hex)));
-            }
-            var removed = new HashSet<Long>();
-            names(child(cluster, "removed_members")).forEach(hex -> removed.add(Long.parseUnsignedLong(hex, 16)));
-            return new LegacyStore(members, removed, value(child(cluster, "version")));
+            return reader.apply(root.getAsJsonObject("Root"));
         } catch (JsonParseException
                 | IllegalStateException
                 | ClassCastException
@@ -177,6 +196,18 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
                 | NumberFormatException e) {
             throw new IllegalArgumentException("malformed membership in a snapshot", e);
         }
+    }
+
+    private static LegacyStore membership(JsonObject root) {
+        var cluster = child(root, "0");
+        var members = new ArrayList<MemberInfo>();
+        var listed = child(cluster, "members");
+        for (var hex : names(listed)) {
+            members.add(member(Long.parseUnsignedLong(hex, 16), child(listed, hex)));
+        }
+        var removed = new HashSet<Long>();
+        names(child(cluster, "removed_members")).forEach(hex -> removed.add(Long.parseUnsignedLong(hex, 16)));
+        return new LegacyStore(members, removed, value(child(cluster, "version")));
     }
 
     private static MemberInfo member(long id, @Nullable JsonObject node) {

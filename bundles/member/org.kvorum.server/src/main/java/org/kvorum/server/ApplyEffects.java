@@ -24,6 +24,7 @@ final class ApplyEffects implements Applier.Effects {
 
     @Override
     public void install(Snapshot snapshot, Runnable installed) {
+        member.v2Keys.refuseIn(snapshot.data());
         var before = member.state.membership().members();
         member.engineSwitch.installBegins();
         member.snapshotInstaller.install(snapshot, gone -> {
@@ -40,6 +41,7 @@ final class ApplyEffects implements Applier.Effects {
         member.consensus.applied(index);
         member.readIndexes.applied();
         member.snapshots.applied(index, term, bytes);
+        member.storageVersion.applied();
     }
 
     @Override

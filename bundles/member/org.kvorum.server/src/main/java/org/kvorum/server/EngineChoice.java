@@ -31,11 +31,12 @@ final class EngineChoice {
     EngineChoice(Parts parts, ServerSettings options) throws IOException {
         this.parts = parts;
         this.options = options;
-        this.record = new EngineRecord(parts.environment().disk(), options.memberDirectory());
+        this.record = new EngineRecord(parts.environment().disk(), options.ownDirectory());
         this.recorded = record.read().isPresent();
         var name = record.engineOfData();
-        this.ofEtcd =
-                !recorded && name.filter(EngineRecord.ENGINE_OF_ETCD::equals).isPresent();
+        this.ofEtcd = recorded
+                ? record.isFoundedByEtcd()
+                : name.filter(EngineRecord.ENGINE_OF_ETCD::equals).isPresent();
         this.engine = name.isPresent() ? installed(name.get()) : parts.engine();
         warnIfNotConfigured();
     }
@@ -69,7 +70,20 @@ final class EngineChoice {
         }
     }
 
-    /** At the first start, records the engine. Later, deletes the files of an engine switch that was interrupted. */
+    /** Returns whether an etcd has founded the data directory, if it has a log. */
+    boolean isOfEtcd() {
+        return ofEtcd;
+    }
+
+    /** Records the engine of a new member. Call it before the store is created, which would otherwise look like that of an etcd after a crash. */
+    void recordNew(NewFiles created) throws IOException {
+        if (!recorded) {
+            created.file(record.path());
+            record.write(engine.name());
+        }
+    }
+
+    /** At a restart, records the engine if that is still to do. Otherwise deletes the files of an engine switch that was interrupted. */
     void settle(StateFiles files) throws IOException {
         if (recorded) {
             deleteRemains(files);
@@ -90,12 +104,12 @@ final class EngineChoice {
             for (var name : names) {
                 LOG.atInfo()
                         .addKeyValue(
-                                "path", options.memberDirectory().resolve(name).toString())
+                                "path", options.ownDirectory().resolve(name).toString())
                         .log("deleting the files of an interrupted engine switch");
                 files.stores().deleteRemains(name);
             }
             if (!engine.name().equals(EngineRecord.ENGINE_OF_ETCD)) {
-                parts.environment().disk().delete(EngineStores.databaseOfEtcd(options.memberDirectory()));
+                parts.environment().disk().delete(EngineStores.databaseOfEtcd(options.ownDirectory()));
             }
             if (!files.needImage()) {
                 files.image().purge();

@@ -29,39 +29,53 @@ final class ForcedCluster {
     private final MembershipFactory memberships;
     private final MemberInfo own;
 
-    /** @param own the remaining member */
-    ForcedCluster(MembershipFactory memberships, MemberInfo own) {
-        this.memberships = memberships;
-        this.own = own;
-    }
+    private final List<Entry> forced = new ArrayList<>();
+    private final long commit;
+    private final int discarded;
+    private final WalRecovery content;
 
     /**
-     * Appends the changes to the log, syncs it, and returns its new contents.
+     * Computes the changes, but does not write them.
      *
+     * @param own the remaining member
      * @param start the snapshot before the first entry of the log
      * @param commit the index of the last committed entry
      */
-    WalRecovery force(WalRecovery recovered, WalSnapshot start, long commit) throws IOException {
+    ForcedCluster(
+            MembershipFactory memberships, MemberInfo own, WalRecovery recovered, WalSnapshot start, long commit) {
+        this.memberships = memberships;
+        this.own = own;
+        this.commit = commit;
         var entries = new ArrayList<>(recovered.entries().stream()
                 .filter(entry -> entry.index() <= commit)
                 .toList());
-        int discarded = recovered.entries().size() - entries.size();
+        this.discarded = recovered.entries().size() - entries.size();
         long term = recovered.hardState().term();
-        var forced = new ArrayList<Entry>();
+
         for (var change : changes(start, entries)) {
             forced.add(new Entry(term, commit + forced.size() + 1, EntryType.CONF_CHANGE, RaftCodec.encode(change)));
         }
+        entries.addAll(forced);
+        var hardState = new HardState(term, recovered.hardState().vote(), commit + forced.size());
+        this.content =
+                new WalRecovery(recovered.wal(), recovered.metadata(), hardState, entries, recovered.snapshots());
+    }
+
+    /** Returns the content of the log after {@link #write}. */
+    WalRecovery content() {
+        return content;
+    }
+
+    /** Appends the changes to the log and syncs it. */
+    void write() throws IOException {
         LOG.atWarn()
                 .addKeyValue("local-member-id", Long.toHexString(own.id()))
                 .addKeyValue("commit-index", commit)
                 .addKeyValue("discarded-entries", discarded)
                 .addKeyValue("membership-changes", forced.size())
                 .log("forcing a new cluster of this member alone");
-        entries.addAll(forced);
-        var hardState = new HardState(term, recovered.hardState().vote(), commit + forced.size());
-        recovered.wal().append(forced, hardState);
-        recovered.wal().sync();
-        return new WalRecovery(recovered.wal(), recovered.metadata(), hardState, entries);
+        content.wal().append(forced, content.hardState());
+        content.wal().sync();
     }
 
     private List<ConfChange> changes(WalSnapshot start, List<Entry> entries) {

@@ -32,6 +32,9 @@ final class KeptOpen implements Environment {
     /** Released after everything else is closed, because the next start may then open the same files. */
     private final List<AutoCloseable> locks = new ArrayList<>();
 
+    /** Runs after the resources are closed, while the locks are still held. */
+    private volatile AutoCloseable undo = () -> {};
+
     KeptOpen(Environment environment) {
         this.environment = environment;
         this.disk = new LockKeepingDisk(environment.disk());
@@ -42,6 +45,7 @@ final class KeptOpen implements Environment {
         List<AutoCloseable> closing;
         synchronized (open) {
             closing = new ArrayList<>(open);
+            closing.add(undo);
             closing.addAll(locks);
             open.clear();
             locks.clear();
@@ -64,6 +68,11 @@ final class KeptOpen implements Environment {
             open.add(opened);
         }
         return opened;
+    }
+
+    /** Sets the task that undoes the changes of a failed start. */
+    void undoBy(AutoCloseable task) {
+        undo = task;
     }
 
     @Override

@@ -26,6 +26,8 @@ import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.ClusterVersionSet;
+import org.kvorum.command.Command;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
@@ -133,7 +135,8 @@ final class MemberAssembly {
     final SnapshotInstaller snapshotInstaller;
     final Snapshots snapshots;
     final EngineSwitch engineSwitch;
-    private final EngineRecord engineRecord;
+    final StorageVersion storageVersion;
+    final V2Keys v2Keys;
 
     final LeaseExpiry leaseExpiry;
     final LeaseKeeping leaseKeeping;
@@ -166,6 +169,7 @@ final class MemberAssembly {
         this.opened = new Opening(parts, kept, options, loops.commit(), () -> takesPart, this::damaged).open();
 
         this.state = newStateMachine();
+        this.v2Keys = new V2Keys(options, state.membership());
         this.permissions = new Permissions(state.auth(), state.lessor());
         this.logins = new Logins(
                 state.auth(),
@@ -232,12 +236,12 @@ final class MemberAssembly {
                 loops.state(),
                 new SnapshotContext(),
                 this::fail);
-        this.engineRecord = new EngineRecord(environment.disk(), options.memberDirectory());
+        this.storageVersion = new StorageVersion(state.membership(), opened.versionInLog(), snapshots::takeNow);
         this.engineSwitch = new EngineSwitch(
                 state.backend(),
                 opened.files(),
                 parts.engines(),
-                engineRecord,
+                new EngineRecord(environment.disk(), options.ownDirectory()),
                 snapshots,
                 applier::appliedIndex,
                 loops.state(),
@@ -420,7 +424,22 @@ final class MemberAssembly {
                 state.store(), state.lessor(), alarms, state.membership(), state.auth(), hub::accessChanged);
         var permitted = new AuthGuard(permissions, new QuotaGuard(quota, writes::raiseSpaceAlarm, execution));
         var guarded = new CorruptGuard(alarms, new SpaceGuard(alarms, permitted));
-        return new Observation(guarded, ticker, requestTimes, parts.metrics());
+        return new Observation(
+                (envelope, index, wanted) -> {
+                    beforeApplying(envelope.command());
+                    return guarded.execute(envelope, index, wanted);
+                },
+                ticker,
+                requestTimes,
+                parts.metrics());
+    }
+
+    /** Handles the effects of a command that only an etcd on the same data directory would notice. */
+    private void beforeApplying(Command command) {
+        v2Keys.refuseIn(command);
+        if (command instanceof ClusterVersionSet set) {
+            storageVersion.setting(set.version());
+        }
     }
 
     private final class SnapshotContext implements Snapshots.Context {
@@ -513,8 +532,22 @@ final class MemberAssembly {
      */
     private ReleaseVersion maxClusterVersion() {
         var highest = options.maxClusterVersion();
-        boolean kept = options.config().get(Setting.MAX_CLUSTER_VERSION).isEmpty() && engineRecord.isFoundedByEtcd();
-        return kept ? ReleaseVersion.parse(state.membership().clusterVersion()).orElse(highest) : highest;
+        if (!opened.ofEtcd()
+                || !options.config().get(Setting.MAX_CLUSTER_VERSION).isEmpty()) {
+            return highest;
+        }
+        // A database without a version may be that of any etcd.
+        var kept = ReleaseVersion.parse(state.membership().clusterVersion())
+                .filter(version -> !version.equals(ReleaseVersion.LOWEST))
+                .orElse(ReleaseVersion.SUPPORTED_LOWEST);
+        if (kept.compareTo(highest) < 0) {
+            LOG.atInfo()
+                    .addKeyValue("cluster-version", kept.brief())
+                    .log(
+                            "keeping the cluster version of the etcd that has used this data directory, so that it can start on it again; to raise the version, start all members with --max-cluster-version="
+                                    + highest.brief());
+        }
+        return kept;
     }
 
     /** Listens before anything else, like etcd. So another process at the same address is noticed early, and peers get an answer at once. */
@@ -556,7 +589,7 @@ final class MemberAssembly {
                 applier.appliedIndex(),
                 state.store().revision(),
                 membership.clusterVersion(),
-                ClusterVersions.storageVersion(membership.clusterVersion()),
+                storageVersion.current(),
                 state.backend().sizeBytes(),
                 sizeInUse,
                 options.quotaBytes(),

@@ -3,9 +3,9 @@ package org.kvorum.server;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,20 +30,21 @@ import org.kvorum.raft.Founding;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
 import org.kvorum.text.FileFailure;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the log and the store of a member. If there is a log, the member restarts from it and ignores the {@code --initial-…} flags. Otherwise it creates a
  * cluster or joins one.
+ *
+ * <p>A refused start changes nothing. So this class only reads existing files, the backend holds its commits, and new files are deleted again. All changes wait
+ * for {@link Opened#accept}.
  */
 final class Opening {
-    private static final String LOCK_FILE = "kvorum.lock";
-
-    private static final Logger LOG = LoggerFactory.getLogger(Opening.class);
+    private static final String LOCK_FILE = "lock";
 
     private final Parts parts;
     private final KeptOpen kept;
@@ -52,7 +53,16 @@ final class Opening {
     private final EventLoop commitLoop;
     private final BooleanSupplier takesPart;
     private final Consumer<DamagedStoreException> damage;
+    private final NewFiles created;
+
+    /** The changes that wait until the start is accepted, in order. */
+    private final List<Change> changes = new ArrayList<>();
+
     private StorageEngine engine;
+
+    private interface Change {
+        void run() throws IOException;
+    }
 
     /**
      * The opened log and store, and the state that was read from them.
@@ -67,6 +77,9 @@ final class Opening {
      * @param membership the members
      * @param remotes the members of an existing cluster that this member joins; otherwise empty
      * @param snapshotIndex the index of the last snapshot
+     * @param ofEtcd whether an etcd has founded the data directory
+     * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the current one; otherwise empty
+     * @param accept makes the changes that the start needs. Run it after the last check that may refuse the start, and before the member takes part
      */
     record Opened(
             long memberId,
@@ -78,7 +91,10 @@ final class Opening {
             StateFiles files,
             Membership membership,
             List<MemberInfo> remotes,
-            long snapshotIndex) {}
+            long snapshotIndex,
+            boolean ofEtcd,
+            String versionInLog,
+            Runnable accept) {}
 
     /**
      * @param kept tracks open resources, so that they can be closed if the start fails
@@ -100,6 +116,7 @@ final class Opening {
         this.disk = parts.environment().disk();
         this.commitLoop = commitLoop;
         this.engine = parts.engine();
+        this.created = new NewFiles(disk);
     }
 
     /**
@@ -108,22 +125,40 @@ final class Opening {
      * @throws StartException if that fails; after the tracked resources are closed, the caller may start again with corrected settings
      */
     Opened open() {
+        kept.undoBy(() -> {
+            if (!takesPart.getAsBoolean()) {
+                created.delete();
+            }
+        });
         try {
-            disk.createDirectories(options.memberDirectory());
-            disk.createDirectories(options.snapDirectory());
+            created.createDirectories(options.snapDirectory());
+            created.createDirectories(options.ownDirectory());
             if (options.fsync()) {
                 syncDirectories();
             }
             var lock = lock();
             var choice = new EngineChoice(parts, options);
             engine = choice.engine();
-            var opened = parts.wals().exists(disk, options.wal()) ? restart(lock) : found(lock);
-            choice.settle(opened.files());
-            return opened;
+            return parts.wals().exists(disk, options.wal()) ? restart(lock, choice) : found(lock, choice);
         } catch (IOException e) {
-            throw new StartException(
-                    "cannot open --data-dir " + options.dataDirectory() + ": " + FileFailure.text(e), e);
+            throw refusal(e);
         }
+    }
+
+    private void accept() {
+        try {
+            for (var change : changes) {
+                change.run();
+            }
+            changes.clear();
+        } catch (IOException e) {
+            throw refusal(e);
+        }
+    }
+
+    private StartException refusal(IOException cause) {
+        return new StartException(
+                "cannot open --data-dir " + options.dataDirectory() + ": " + FileFailure.text(cause), cause);
     }
 
     /** Syncs the parent directories too. Otherwise a power failure could remove the new directory, with the synced log and the member's votes in it. */
@@ -142,9 +177,14 @@ final class Opening {
     }
 
     private AutoCloseable lock() throws IOException {
-        var file = options.memberDirectory().resolve(LOCK_FILE);
+        var file = options.ownDirectory().resolve(LOCK_FILE);
+        boolean isNew = !disk.exists(file);
         try {
-            return disk.lock(file);
+            var lock = disk.lock(file);
+            if (isNew) {
+                created.file(file);
+            }
+            return lock;
         } catch (DiskLockedException e) {
             throw new StartException(
                     "data directory " + options.dataDirectory() + " is in use by another process (" + file
@@ -157,8 +197,20 @@ final class Opening {
         return StateFiles.of(disk, parts.databases(), engine, options);
     }
 
-    private Backend openBackend(Store store) {
-        return kept.keep(parts.backends().open(store, engine.durable(), options.backend(), commitLoop, damage));
+    /**
+     * Opens the backend, without commits for now.
+     *
+     * @param before the stores that existed before this one was opened
+     */
+    private Backend openBackend(Store store, EngineStores stores, List<Path> before) throws IOException {
+        var backend = kept.keep(parts.backends().open(store, engine.durable(), options.backend(), commitLoop, damage));
+        backend.holdCommits();
+        for (var path : stores.paths()) {
+            if (!before.contains(path)) {
+                created.add(() -> stores.deleteWhole(path));
+            }
+        }
+        return backend;
     }
 
     private Membership membership(Backend backend) {
@@ -168,9 +220,10 @@ final class Opening {
 
     // ------------------------------------------------------------ a new cluster
 
-    private Opened found(AutoCloseable lock) throws IOException {
+    private Opened found(AutoCloseable lock, EngineChoice choice) throws IOException {
         var cluster = initialCluster();
         var own = ownMember(cluster);
+        choice.recordNew(created);
         return options.config().get(Setting.INITIAL_CLUSTER_STATE).equals("new")
                 ? foundNew(lock, cluster, own)
                 : join(lock, cluster, own);
@@ -223,7 +276,9 @@ final class Opening {
     private Opened anew(AutoCloseable lock, long memberId, long clusterId, Founding founding, List<MemberInfo> remotes)
             throws IOException {
         var files = stateFiles();
-        var backend = openBackend(files.stores().openNewest());
+        var before = files.stores().paths();
+        var newest = files.stores().openNewest();
+        var backend = openBackend(newest.store(), files.stores(), before);
         if (backend.consistentIndex() != 0) {
             throw new StartException("data directory " + options.dataDirectory() + " holds a store of the "
                     + engine.name() + " engine up to log index " + backend.consistentIndex()
@@ -231,6 +286,7 @@ final class Opening {
                     + ": correct --wal-dir, restore the log, or move the data directory away to start anew");
         }
         var membership = membership(backend);
+        created.createDirectories(options.wal().walDirectory());
         var wal = kept.keep(parts.wals()
                 .create(
                         disk,
@@ -238,7 +294,9 @@ final class Opening {
                         new Identity(memberId, clusterId).encode(),
                         founding.entries(),
                         founding.hardState()));
-        kept.keep(this::forgetLog);
+        created.add(this::forgetLog);
+        changes.add(() -> files.stores().keepOnly(newest.name()));
+        changes.add(backend::resumeCommits);
         return new Opened(
                 memberId,
                 clusterId,
@@ -249,27 +307,20 @@ final class Opening {
                 files,
                 membership,
                 remotes,
-                0);
+                0,
+                false,
+                "",
+                this::accept);
     }
 
-    /**
-     * Deletes the new log after a failed start, unless the member has sent messages already. Otherwise the next start would use the founders from this log
-     * instead of the corrected flags.
-     */
-    private void forgetLog() {
-        if (takesPart.getAsBoolean()) {
-            return;
-        }
+    /** Deletes the new log. Otherwise the next start would use the founders from this log instead of the corrected flags. */
+    private void forgetLog() throws IOException {
         var directory = options.wal().walDirectory();
-        try {
-            // Keep files that the member has not written.
-            for (var file : disk.list(directory)) {
-                if (file.endsWith(".wal")) {
-                    disk.delete(directory.resolve(file));
-                }
+        // Keep files that the member has not written.
+        for (var file : disk.list(directory)) {
+            if (file.endsWith(".wal")) {
+                disk.delete(directory.resolve(file));
             }
-        } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("failed to delete the log of a start that failed");
         }
     }
 
@@ -302,65 +353,57 @@ final class Opening {
 
     // ------------------------------------------------------------ a restart
 
-    private Opened restart(AutoCloseable lock) throws IOException {
+    private Opened restart(AutoCloseable lock, EngineChoice choice) throws IOException {
         var files = stateFiles();
-        var found = files.open(parts.wals(), options.wal());
-        var backend = openBackend(found.store());
-        if (found.start().isEmpty()) {
-            throw behindLog(backend.consistentIndex());
-        }
-        var start = found.start().get();
-        var recovery = parts.wals().open(disk, options.wal(), start);
-        kept.keep(recovery.wal());
+        // The log comes first: some engines write to their files when they open them.
+        var recovered = new RecoveredLog(parts.wals(), disk, options.wal(), kept);
+        var before = files.stores().paths();
+        var found = files.open(parts.wals(), options.wal(), recovered.start());
+        var backend = openBackend(found.store(), files.stores(), before);
+        recovered.continueFrom(
+                found.index(),
+                "the store of the " + engine.name() + " engine in "
+                        + files.stores().place());
+        var membership = membership(backend);
+        ClusterVersions.requireSupported(membership.clusterVersion());
+        var older = new OlderVersions(options, membership, backend);
+        older.recover(recovered);
+        var content = recovered.content();
+        var start = recovered.start();
         long applied = backend.consistentIndex();
-        long last = start.index() + recovery.entries().size();
-        if (last < applied) {
-            throw new StartException(String.format(
-                    Locale.ROOT,
-                    "the store of the %s engine has applied log index %d but the write-ahead log in %s ends at %d; "
-                            + "restore the missing segments, or remove this member and add it anew",
-                    engine.name(),
-                    applied,
-                    options.wal().walDirectory(),
-                    last));
-        }
-        if (last < recovery.hardState().commit()) {
-            throw new StartException(String.format(
-                    Locale.ROOT,
-                    "the write-ahead log in %s says that it is committed up to log index %d but ends at %d; "
-                            + "restore the missing segments, or remove this member and add it anew",
-                    options.wal().walDirectory(),
-                    recovery.hardState().commit(),
-                    last));
-        }
-        var identity = Identity.decode(recovery.metadata());
+        var identity = Identity.decode(content.metadata());
+        // From here on, a new store may be the only one.
+        changes.add(created::keep);
+        changes.add(content.wal()::sync);
         if (options.config().get(Setting.FORCE_NEW_CLUSTER)) {
             var own =
                     new MemberInfo(identity.memberId(), options.name(), options.advertisedPeerUrls(), List.of(), false);
-            long commit = Math.max(recovery.hardState().commit(), applied);
-            recovery = new ForcedCluster(parts.memberships(), own).force(recovery, start, commit);
+            var forced = new ForcedCluster(
+                    parts.memberships(),
+                    own,
+                    content,
+                    start,
+                    Math.max(content.hardState().commit(), applied));
+            changes.add(forced::write);
+            content = forced.content();
         }
-        var membership = membership(backend);
+        changes.add(() -> files.stores().keepOnly(found.name()));
+        changes.add(() -> choice.settle(files));
+        changes.add(backend::resumeCommits);
         return new Opened(
                 identity.memberId(),
                 identity.clusterId(),
                 lock,
-                recovery.wal(),
-                log(start, recovery.entries(), recovery.hardState(), applied, membership),
+                content.wal(),
+                log(start, content.entries(), content.hardState(), applied, membership),
                 backend,
                 files,
                 membership,
                 List.of(),
-                start.index());
-    }
-
-    private StartException behindLog(long applied) throws IOException {
-        var snapshots = StateFiles.snapshotsNewestFirst(disk, parts.wals(), options.wal());
-        var newest = snapshots.isEmpty() ? WalSnapshot.START : snapshots.get(0);
-        return new StartException("the write-ahead log begins at a snapshot of index " + newest.index()
-                + " but the store of the " + engine.name() + " engine in "
-                + options.engineDirectory(engine.name()) + " has only applied index " + applied
-                + "; was the member started with another --storage-engine before?");
+                start.index(),
+                choice.isOfEtcd(),
+                older.versionInLog(),
+                this::accept);
     }
 
     private static MemoryLog log(

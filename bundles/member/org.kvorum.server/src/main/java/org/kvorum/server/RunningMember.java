@@ -41,7 +41,6 @@ import org.kvorum.command.TxnRequest;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.server.apply.Transactions;
-import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.DatabaseImages;
 import org.slf4j.Logger;
@@ -92,13 +91,14 @@ public final class RunningMember implements Member, AutoCloseable {
                     .log(
                             "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");
         }
-        ClusterVersions.requireSupported(parts.state.membership().clusterVersion());
+
         if (options.featureEnabled("InitialCorruptCheck", false)) {
             parts.corruptionChecks.checkBeforeStart();
         }
+        compactor = newCompactor(options.config());
+        parts.opened.accept().run();
         parts.defragmentation.runIfWorthwhile(options.bootstrapDefragThresholdBytes());
         parts.leaseExpiry.start();
-        compactor = newCompactor(options.config());
         parts.peers.connect(parts.opened.remotes());
         parts.takesPart = true;
         parts.consensus.start();

@@ -87,7 +87,9 @@ class RestoredSnapshotTest {
         var snap = Files.createDirectories(directory.resolve("restored/member/snap"));
         try (var store = new MemoryEngine().open(new StoreOptions(directory.resolve("unused"), 1 << 20, false))) {
             fill(store, member);
-            store.write(new WriteBatch().put(Bucket.META, ConsistentIndex.INDEX, Bytes.bigEndian(index)));
+            store.write(new WriteBatch()
+                    .put(Bucket.META, ConsistentIndex.INDEX, Bytes.bigEndian(index))
+                    .put(Bucket.META, Bytes.utf8("term"), Bytes.bigEndian(1)));
             try (var view = store.view();
                     var image = new BboltFormat().image(view, Bucket.all())) {
                 write(image::read, snap.resolve("db"));

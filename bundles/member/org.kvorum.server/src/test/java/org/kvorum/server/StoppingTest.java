@@ -227,7 +227,7 @@ final class StoppingTest {
 
             cluster.stop("m");
 
-            try (var lock = new SystemEnvironment().disk().lock(directory.resolve("m/member/kvorum.lock"))) {
+            try (var lock = new SystemEnvironment().disk().lock(directory.resolve("m/member/kvorum/lock"))) {
                 assertThat(lock).isNotNull();
             }
         }
@@ -251,7 +251,7 @@ final class StoppingTest {
 
             cluster.stop("m");
 
-            try (var lock = new SystemEnvironment().disk().lock(directory.resolve("m/member/kvorum.lock"))) {
+            try (var lock = new SystemEnvironment().disk().lock(directory.resolve("m/member/kvorum/lock"))) {
                 assertThat(lock).isNotNull();
             }
         }
@@ -278,7 +278,7 @@ final class StoppingTest {
         assertThat(engine.storesOpen()).isZero();
         assertThat(logs).hasValue(0);
         // The next start is a first start again.
-        assertThat(directory.resolve("m/member/wal")).isEmptyDirectory();
+        assertThat(directory.resolve("m")).doesNotExist();
     }
 
     private static Parts with(
@@ -319,6 +319,11 @@ final class StoppingTest {
         @Override
         public Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException {
             return wals.newestSnapshot(disk, options, upTo);
+        }
+
+        @Override
+        public Optional<Snapshot> readSnapshot(Disk disk, WalOptions options, WalSnapshot record) throws IOException {
+            return wals.readSnapshot(disk, options, record);
         }
 
         @Override

@@ -206,7 +206,7 @@ final class Flags {
                         FlagKind.V2_STAGE,
                         "v2-deprecation",
                         "write-only",
-                        "Accepted without effect: there is no v2 store.")
+                        "There is no v2 store. With write-only-skip-check, its keys are dropped instead of refused.")
                 .yaml("");
     }
 
@@ -362,7 +362,7 @@ final class Flags {
                 .text(
                         "console-token-file",
                         "",
-                        "File with the token that clients of that console must send first; 'console.token' in the data directory if empty, created if missing.")
+                        "File with the token that clients of that console must send first; 'member/kvorum/console.token' in the data directory if empty, created if missing.")
                 .bool(
                         "console-web",
                         false,

@@ -195,7 +195,8 @@ final class Validation {
         }
         if (given.containsKey("v2-deprecation")) {
             notices.add(Notice.warn(
-                    "--v2-deprecation is deprecated, and has no effect: only write-only is possible", Map.of()));
+                    "--v2-deprecation is deprecated: only write-only and write-only-skip-check have an effect",
+                    Map.of()));
         }
         var gone = flags.all().stream()
                 .filter(flag -> flag.stage() == Flag.Stage.GONE && given.containsKey(flag.name()))

@@ -35,6 +35,7 @@ final class FileWal implements Wal {
     private final Bytes metadata;
     private final WalSeries series;
     private Segment tail;
+    private SyncWindow unsynced = new SyncWindow();
     private SegmentName tailName;
     private HardState hardState;
     private long lastIndex;
@@ -84,8 +85,10 @@ final class FileWal implements Wal {
     @Override
     public void append(List<Entry> entries, @Nullable HardState newState) throws IOException {
         guard(() -> {
+            beginWrite();
             for (var entry : entries) {
                 encoder.entry(entry);
+                unsynced.add(RecordType.ENTRY);
                 lastIndex = entry.index();
                 if (encoder.length() >= WRITE_BYTES) {
                     tail.write(encoder);
@@ -93,6 +96,7 @@ final class FileWal implements Wal {
             }
             if (newState != null && !newState.equals(hardState) && !newState.equals(HardState.EMPTY)) {
                 encoder.record(RecordType.HARD_STATE, RaftCodec.encode(newState));
+                unsynced.add(RecordType.HARD_STATE);
                 hardState = newState;
             }
             tail.write(encoder);
@@ -105,13 +109,26 @@ final class FileWal implements Wal {
     @Override
     public void sync() throws IOException {
         FailPoint.WAL_BEFORE_SYNC.reach();
-        guard(() -> tail.sync());
+        guard(this::syncTail);
         FailPoint.WAL_AFTER_SYNC.reach();
+    }
+
+    private void beginWrite() throws IOException {
+        if (unsynced.isFull() || !tail.isPrepared()) {
+            syncTail();
+        }
+    }
+
+    private void syncTail() throws IOException {
+        tail.prepare();
+        tail.sync();
+        unsynced = new SyncWindow();
     }
 
     @Override
     public void saveSnapshot(Snapshot snapshot) throws IOException {
         guard(() -> {
+            beginWrite();
             if (!snapshot.isEmpty()) {
                 snapshots.save(snapshot);
             }
@@ -119,7 +136,7 @@ final class FileWal implements Wal {
             encoder.record(RecordType.SNAPSHOT, SnapshotRecord.encode(record));
             lastIndex = Math.max(lastIndex, snapshot.index());
             tail.write(encoder);
-            tail.sync();
+            syncTail();
         });
     }
 
@@ -172,11 +189,12 @@ final class FileWal implements Wal {
     private void cut() throws IOException {
         tail.trim();
         tail.sync();
+        unsynced = new SyncWindow();
         var name = tailName.next(lastIndex + 1);
         var temporary = options.walDirectory().resolve(TEMPORARY);
         disk.delete(temporary);
         locks.add(name, temporary);
-        var next = Segment.open(disk, temporary, options, 0, series);
+        var next = Segment.create(disk, temporary, options, series);
         var last = tail;
         tail = next;
         last.close();
@@ -211,7 +229,7 @@ final class FileWal implements Wal {
         }
         closed = true;
         try (var last = tail) {
-            if (!failed) {
+            if (!failed && last.isPrepared()) {
                 last.sync();
             }
         } finally {
@@ -221,7 +239,7 @@ final class FileWal implements Wal {
     }
 
     @FunctionalInterface
-    private interface Step {
+    interface Step {
         void run() throws IOException;
     }
 

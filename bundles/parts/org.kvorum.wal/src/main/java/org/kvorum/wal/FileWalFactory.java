@@ -21,6 +21,7 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.Snapshot;
 import org.osgi.service.component.annotations.Component;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +69,7 @@ public final class FileWalFactory implements WalFactory {
         locks.add(SegmentName.FIRST, file);
         Segment segment = null;
         try {
-            segment = Segment.open(disk, file, options, 0, series);
+            segment = Segment.create(disk, file, options, series);
             int crc = FileWal.writeHead(segment, metadata, entries, hardState);
             var named = directory.resolve(SegmentName.FIRST.toString());
             disk.rename(file, named);
@@ -113,7 +114,7 @@ public final class FileWalFactory implements WalFactory {
     private static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names)
             throws IOException {
         try (var reader = new LogReader(disk, directory, names)) {
-            var content = new LogContent(reader, 0);
+            var content = new LogContent(reader, WalSnapshot.START);
             content.readAll(false);
             long commit = content.hardState().commit();
             return content.snapshots().stream()
@@ -137,25 +138,34 @@ public final class FileWalFactory implements WalFactory {
             LogContent content;
             long offset;
             int crc;
+            boolean torn;
             try (var reader = new LogReader(disk, directory, names)) {
-                content = new LogContent(reader, start.index());
+                content = new LogContent(reader, start);
                 content.readAll(true);
+                reader.checkRest();
                 checkStart(content, start, directory);
-                if (reader.torn()) {
-                    keepBroken(disk, options, path, reader.offset());
-                }
+                torn = reader.torn();
                 offset = reader.offset();
                 crc = reader.crc();
             }
-            segment = Segment.open(disk, path, options, offset, series);
-            segment.sync();
+            segment = Segment.open(disk, path, options, offset, series, () -> {
+                if (torn) {
+                    keepBroken(disk, options, path, offset);
+                }
+            });
             var end = new FileWal.End(last, crc, content.hardState(), content.lastIndex());
             var wal = new FileWal(disk, options, locks, segment, content.metadata(), end, series);
-            return new WalRecovery(wal, content.metadata(), content.hardState(), content.entries());
+            return new WalRecovery(
+                    wal, content.metadata(), content.hardState(), content.entries(), content.snapshots());
         } catch (IOException e) {
             giveUp(segment, locks, e);
             throw e;
         }
+    }
+
+    @Override
+    public Optional<Snapshot> readSnapshot(Disk disk, WalOptions options, WalSnapshot record) throws IOException {
+        return new SnapshotFiles(disk, options.snapDirectory(), false, series).read(record);
     }
 
     private static void checkStart(LogContent content, WalSnapshot start, Path directory) throws WalException {

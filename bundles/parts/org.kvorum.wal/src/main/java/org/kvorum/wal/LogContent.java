@@ -35,10 +35,14 @@ final class LogContent {
     private final List<WalSnapshot> snapshots = new ArrayList<>();
     private long lastIndex;
 
-    LogContent(LogReader reader, long start) {
+    /** The term of the last entry with the index {@link #start}. */
+    private long termAtStart;
+
+    LogContent(LogReader reader, WalSnapshot start) {
         this.reader = reader;
-        this.start = start;
-        this.lastIndex = start;
+        this.start = start.index();
+        this.lastIndex = start.index();
+        this.termAtStart = start.term();
     }
 
     void readAll(boolean keepEntries) throws IOException {
@@ -76,6 +80,10 @@ final class LogContent {
     private void entry(Entry entry) throws IOException {
         checkTerm(entry.term());
         if (entry.index() <= start) {
+            // It replaces all later entries that were written before it.
+            entries.clear();
+            lastIndex = start;
+            termAtStart = entry.index() == start ? entry.term() : termAtStart;
             return;
         }
         long place = entry.index() - start - 1;
@@ -111,6 +119,12 @@ final class LogContent {
     }
 
     private void snapshot(WalSnapshot snapshot) {
+        if (snapshot.index() == start && snapshot.term() != termAtStart) {
+            // The leader's snapshot has replaced entries of another term, and with them all that follow.
+            entries.clear();
+            lastIndex = start;
+            termAtStart = snapshot.term();
+        }
         snapshots.add(snapshot);
         lastIndex = Math.max(lastIndex, snapshot.index());
     }

@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
@@ -20,8 +21,8 @@ import org.kvorum.bytes.Bytes;
  * Reads the records of consecutive segments and checks them.
  *
  * <p>An invalid record is either incomplete or damaged. It is incomplete if the write was interrupted before it was acknowledged; reading ends there. This is
- * possible only in the last segment, and only if the file ends within the record, or if a whole sector of the record is zero. Everything else, even a single
- * wrong byte, is damage and causes a {@link WalException}.
+ * possible only in the last segment, and only if the file ends within the record, or if a whole sector of the record is zero and no later record shows that it
+ * was synced ({@link #checkRest}). Everything else, even a single wrong byte, is damage and causes a {@link WalException}.
  */
 final class LogReader implements Closeable {
     static final String REMEDY = "restore the file from a copy, or remove this member from the cluster and add it again"
@@ -30,6 +31,7 @@ final class LogReader implements Closeable {
     private static final VarHandle LITTLE_ENDIAN =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int WINDOW_BYTES = 1 << 20;
+    private static final byte[] ZEROS = new byte[4096];
 
     private final Disk disk;
     private final Path directory;
@@ -95,6 +97,59 @@ final class LogReader implements Closeable {
     /** Returns whether an incomplete write, which was never acknowledged, follows the last record. */
     boolean torn() {
         return torn;
+    }
+
+    /**
+     * Checks that the rest of the last segment, after the last valid record, can be what a power failure has left of unsynced writes. Their sectors reach the
+     * disk in any order, so valid records may follow a gap, but only those of one {@link SyncWindow}.
+     */
+    void checkRest() throws IOException {
+        var in = Objects.requireNonNull(file);
+        var unsynced = new SyncWindow();
+        long at = firstNonZero(in, offset);
+        torn |= at < fileBytes;
+        // The data of the incomplete record is a client's, and may look like records. Skip it if its length is known.
+        at = Math.max(at, offset + Math.max(0, soundFrameBytes(in, offset)));
+        while (at < fileBytes) {
+            long frameBytes = soundFrameBytes(in, at);
+            if (frameBytes < 0) {
+                at = firstNonZero(in, at + Frame.LENGTH_BYTES);
+            } else if (unsynced.isFull()) {
+                throw damaged("a part of the file is missing, although the records at offset " + at
+                        + " show that it was synced");
+            } else {
+                unsynced.add(header.type);
+                at += frameBytes;
+            }
+        }
+    }
+
+    /** Returns the length of the frame at the position if it agrees with the header of its record; otherwise -1. */
+    private long soundFrameBytes(DiskFile in, long position) throws IOException {
+        int available = (int) Math.min(fileBytes - position, Frame.LENGTH_BYTES + RecordHeader.BYTES_MAX);
+        if (available < Frame.LENGTH_BYTES) {
+            return -1;
+        }
+        int place = fill(in, position, available);
+        long lengthField = (long) LITTLE_ENDIAN.get(window, place);
+        long recordBytes = Frame.recordBytes(lengthField);
+        boolean sound = Frame.isValid(lengthField)
+                && header.read(window, place + Frame.LENGTH_BYTES, place + available, recordBytes)
+                        == RecordHeader.Verdict.SOUND;
+        return sound ? Frame.LENGTH_BYTES + recordBytes + (-recordBytes & (Frame.LENGTH_BYTES - 1)) : -1;
+    }
+
+    /** Returns the first position where a frame could start and that is not all zeros; the size of the file if there is none. */
+    private long firstNonZero(DiskFile in, long from) throws IOException {
+        for (long at = from; at < fileBytes; at += ZEROS.length) {
+            int length = (int) Math.min(ZEROS.length, fileBytes - at);
+            int place = fill(in, at, length);
+            int other = Arrays.mismatch(window, place, place + length, ZEROS, 0, length);
+            if (other >= 0) {
+                return at + other - other % Frame.LENGTH_BYTES;
+            }
+        }
+        return fileBytes;
     }
 
     /** Returns the exception for a record that is complete but invalid. */

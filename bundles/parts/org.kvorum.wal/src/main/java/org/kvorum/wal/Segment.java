@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.wal.WalException;
@@ -26,6 +27,7 @@ final class Segment implements Closeable {
     private final WalSeries series;
     private Path path;
     private long position;
+    private FileWal.@Nullable Step beforeCut;
     /** The end of the allocated blocks. */
     private long reserved;
 
@@ -40,20 +42,46 @@ final class Segment implements Closeable {
         this.zeros = ByteBuffer.allocateDirect((int) Math.min(STEP_BYTES, bytes));
     }
 
-    /** Opens a segment for writing from the position on. The content after it is cut off, durably after the next {@link #sync}. */
-    static Segment open(Disk disk, Path path, WalOptions options, long position, WalSeries series) throws IOException {
-        long bytes = options.segmentBytes();
-        var segment = new Segment(disk.openForWriting(path), path, bytes, position, options.fsync(), series);
+    /** Creates an empty segment. */
+    static Segment create(Disk disk, Path path, WalOptions options, WalSeries series) throws IOException {
+        var segment = open(disk, path, options, 0, series, () -> {});
         try {
-            segment.file.truncate(position);
-            if (position < bytes) {
-                segment.file.write(ByteBuffer.allocate(1), bytes - 1);
-            }
+            segment.prepare();
             return segment;
         } catch (IOException e) {
             segment.file.close();
             throw e;
         }
+    }
+
+    /**
+     * Opens a segment for writing from the position on, and changes nothing yet.
+     *
+     * @param beforeCut runs before {@link #prepare} cuts off the content after the position
+     */
+    static Segment open(
+            Disk disk, Path path, WalOptions options, long position, WalSeries series, FileWal.Step beforeCut)
+            throws IOException {
+        var segment =
+                new Segment(disk.openForWriting(path), path, options.segmentBytes(), position, options.fsync(), series);
+        segment.beforeCut = beforeCut;
+        return segment;
+    }
+
+    /** At the first call, cuts off the content after the position, durably after the next {@link #sync}. Call it before the first write. */
+    void prepare() throws IOException {
+        if (beforeCut != null) {
+            beforeCut.run();
+            beforeCut = null;
+            file.truncate(position);
+            if (position < bytes) {
+                file.write(ByteBuffer.allocate(1), bytes - 1);
+            }
+        }
+    }
+
+    boolean isPrepared() {
+        return beforeCut == null;
     }
 
     /** Writes the frames and clears the encoder. After a failure, cuts off what was written, if possible. */

@@ -6,9 +6,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
@@ -35,8 +40,7 @@ final class SnapshotFiles {
         var encoded = encode(snapshot);
         series.snapshotEncoded(start);
         disk.createDirectories(directory);
-        var hex = HexFormat.of();
-        var name = hex.toHexDigits(snapshot.term()) + "-" + hex.toHexDigits(snapshot.index());
+        var name = name(snapshot.term(), snapshot.index());
         // Files whose names start with tmp are deleted at the next start.
         var temporary = directory.resolve("tmp" + name);
         disk.delete(temporary);
@@ -53,6 +57,52 @@ final class SnapshotFiles {
             disk.syncDirectory(directory);
         }
         series.snapshotSaved(start);
+    }
+
+    private static String name(long term, long index) {
+        return HexFormat.of().toHexDigits(term) + "-" + HexFormat.of().toHexDigits(index);
+    }
+
+    /** Reads and checks the file of a snapshot record; empty if there is none. */
+    Optional<Snapshot> read(WalSnapshot record) throws IOException {
+        var path = directory.resolve(name(record.term(), record.index()) + SUFFIX);
+        if (!disk.exists(path)) {
+            return Optional.empty();
+        }
+        try (var file = disk.openForReading(path)) {
+            var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            int count = 0;
+            while (content.hasRemaining() && count >= 0) {
+                count = file.read(content, content.position());
+            }
+            var snapshot = decode(Bytes.wrap(content.array()));
+            if (snapshot.index() != record.index() || snapshot.term() != record.term()) {
+                throw new WireFormatException("it holds index " + snapshot.index() + " of term " + snapshot.term());
+            }
+            return Optional.of(snapshot);
+        } catch (WireFormatException e) {
+            var failure = new WalException(
+                    "snapshot file " + path + " is damaged: " + e.getMessage() + "; " + LogReader.REMEDY);
+            failure.initCause(e);
+            throw failure;
+        }
+    }
+
+    private static Snapshot decode(Bytes content) {
+        long crc = 0;
+        var data = Bytes.EMPTY;
+        var in = new WireReader(content);
+        while (in.next()) {
+            switch (in.tag()) {
+                case WireReader.VARINT + 1 -> crc = in.varint();
+                case WireReader.BYTES + 2 -> data = in.bytes();
+                default -> in.skip();
+            }
+        }
+        if (crc != Integer.toUnsignedLong(Castagnoli.update(0, data))) {
+            throw new WireFormatException("checksum mismatch");
+        }
+        return RaftCodec.decodeSnapshot(data);
     }
 
     private static Bytes encode(Snapshot snapshot) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 
@@ -166,11 +167,77 @@ final class DamageTest {
     }
 
     @Test
+    void zerosBeforeLaterSyncedWritesAreDamage() throws IOException {
+        try (var wal = log.open().wal()) {
+            // with this size, some records start at a sector
+            for (int index = 8; index < 100; index++) {
+                wal.append(LogFixture.entries(2, index, 1, 66), new HardState(2, VOTE, index - 1));
+            }
+        }
+        var full = LogFixture.read(log.disk, SEGMENT);
+        int lastSector = contentEnd() / SECTOR;
+
+        for (int first = 1; first < lastSector - 1; first++) {
+            for (int end = first + 1; end < lastSector; end++) {
+                var damaged = full.clone();
+                Arrays.fill(damaged, first * SECTOR, end * SECTOR, (byte) 0);
+                LogFixture.write(log.disk, SEGMENT, damaged);
+
+                assertThatThrownBy(log::open, "sectors %d to %d", first, end)
+                        .isInstanceOf(WalException.class)
+                        .hasMessageContaining("show that it was synced");
+                assertThat(LogFixture.read(log.disk, SEGMENT)).isEqualTo(damaged);
+            }
+        }
+    }
+
+    @Test
+    void snapshotOfTheLeaderEndsEntriesOfAnotherTerm() throws IOException {
+        try (var wal = log.open().wal()) {
+            wal.saveSnapshot(LogFixture.snapshot(5, 3));
+            wal.append(List.of(), new HardState(3, VOTE, 5));
+        }
+
+        var recovery = log.open(new WalSnapshot(5, 3, LogFixture.VOTERS));
+        recovery.wal().close();
+
+        assertThat(recovery.entries()).isEmpty();
+    }
+
+    @Test
+    void everyFlippedBitOfASnapshotFileIsNoticed() throws IOException {
+        var snapshot = LogFixture.snapshot(4, 2);
+        try (var wal = log.open().wal()) {
+            wal.saveSnapshot(snapshot);
+        }
+        var record = new WalSnapshot(4, 2, LogFixture.VOTERS);
+        assertThat(log.factory.readSnapshot(log.disk, log.options, record)).contains(snapshot);
+        var file = LogFixture.SNAP.resolve(log.disk.list(LogFixture.SNAP).get(0));
+        var content = LogFixture.read(log.disk, file);
+
+        for (int bit = 0; bit < content.length * 8; bit++) {
+            var damaged = content.clone();
+            damaged[bit / 8] ^= (byte) (1 << bit % 8);
+            LogFixture.write(log.disk, file, damaged);
+            assertThatThrownBy(() -> log.factory.readSnapshot(log.disk, log.options, record), "bit %d", bit)
+                    .isInstanceOf(WalException.class);
+        }
+    }
+
+    @Test
     void tornSegmentIsKeptAsBroken() throws IOException {
         var torn = Arrays.copyOf(whole, end() - 1);
         LogFixture.write(log.disk, SEGMENT, torn);
         assertThat(log.factory.validSnapshots(log.disk, log.options)).hasSize(1);
         log.open().wal().close();
+        assertThat(LogFixture.read(log.disk, SEGMENT))
+                .as("unchanged until the first sync")
+                .isEqualTo(torn);
+        assertThat(log.disk.list(LogFixture.WAL)).hasSize(1);
+        try (var wal = log.open().wal()) {
+            wal.sync();
+        }
+
         assertThat(LogFixture.read(log.disk, SEGMENT.resolveSibling(SEGMENT.getFileName() + ".broken")))
                 .isEqualTo(torn);
         assertThat(log.factory.exists(log.disk, log.options)).isTrue();

@@ -90,7 +90,7 @@ class RefusalTest {
             refused(
                     KvorumConfig.in(directory),
                     "data directory " + directory + " is in use by another process (" + directory
-                            + "/member/kvorum.lock is locked); stop it, or give this member a --data-dir of its own");
+                            + "/member/kvorum/lock is locked); stop it, or give this member a --data-dir of its own");
         }
         startsAfterwards(KvorumConfig.in(directory));
     }

@@ -18,7 +18,7 @@ final class ClientPorts {
 
     /** Returns the reason why a new member could not listen for clients; empty if it can, or if it has data already. */
     static Optional<String> unavailable(MemberSettings settings) {
-        boolean isNew = !Files.exists(Path.of(settings.get(Setting.DATA_DIR)).resolve("member"));
+        boolean isNew = !Files.exists(Path.of(settings.get(Setting.DATA_DIR)).resolve("member/snap"));
         return isNew && !settings.get(Setting.SOCKET_REUSE_PORT)
                 ? unavailable(settings.get(Setting.LISTEN_CLIENT_URLS))
                 : Optional.empty();

@@ -134,7 +134,7 @@ final class Container {
         }
         var kind = isolated ? "isolated" : "flat";
         // even in the data directory, a cache belongs to one build of the distribution
-        var inData = Path.of(config.get(Setting.DATA_DIR), "cache").resolve(cache.getFileName());
+        var inData = config.ownDirectory().resolve("cache").resolve(cache.getFileName());
         var slot = CacheSlot.takeOrMake(cache.resolve(kind), inData.resolve(kind));
         var scratch = slot.emptyScratch();
         ensureTemporaryFolder(scratch);

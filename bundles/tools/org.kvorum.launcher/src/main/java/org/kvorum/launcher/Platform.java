@@ -60,10 +60,7 @@ final class Platform {
         boolean interactive = settings.get(Setting.CONSOLE);
         return Map.of(
                 "felix.cm.dir",
-                Path.of(settings.get(Setting.DATA_DIR))
-                        .resolve("config")
-                        .toAbsolutePath()
-                        .toString(),
+                settings.ownDirectory().resolve("config").toAbsolutePath().toString(),
                 "felix.fileinstall.dir",
                 String.join(",", folders),
                 // by default, each start creates folders with random names, and tries forever if that fails

@@ -17,7 +17,7 @@ import javax.crypto.KeyGenerator;
 
 /** The secret that authenticates clients of the console. It is stored in a file that only its owner can read; a file that others can read is refused. */
 final class ConsoleToken {
-    /** The default name of the file, in the data directory. */
+    /** The default name of the file, in the member's own directory. */
     static final String FILE = "console.token";
 
     /** The maximum length of a token. */

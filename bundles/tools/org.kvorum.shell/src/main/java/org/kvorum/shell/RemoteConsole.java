@@ -18,6 +18,7 @@ import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Origin;
+import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -63,8 +64,13 @@ public final class RemoteConsole {
         if (!address.isEmpty()) {
             var dataDirectory = Path.of(property(context, Setting.DATA_DIR.flag()));
             var file = property(context, Setting.CONSOLE_TOKEN_FILE.flag());
-            var path = file.isEmpty() ? dataDirectory.resolve(ConsoleToken.FILE) : Path.of(file);
+            var path = file.isEmpty()
+                    ? MemberSettings.ownDirectory(dataDirectory).resolve(ConsoleToken.FILE)
+                    : Path.of(file);
             try {
+                if (file.isEmpty()) {
+                    environment.disk().createDirectories(MemberSettings.ownDirectory(dataDirectory));
+                }
                 var token = ConsoleToken.readOrMake(path);
                 opened = listen(address);
                 var socket = opened;

@@ -33,7 +33,7 @@ class StorageEngineExampleTest {
                 member.put("key" + i, "value" + i);
             }
             assertHasAll(member);
-            assertThat(folder.resolve("data/member/journal/journal")).isNotEmptyFile();
+            assertThat(folder.resolve("data/member/kvorum/journal/journal")).isNotEmptyFile();
         }
         try (var again = new Member(home, folder, "--storage-engine=journal").awaitReady()) {
             assertHasAll(again);

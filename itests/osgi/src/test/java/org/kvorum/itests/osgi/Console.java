@@ -36,7 +36,7 @@ final class Console implements AutoCloseable {
         socket.setSoTimeout((int) KvorumFramework.PATIENCE.toMillis());
         var console = new Console(socket);
         assertThat(console.until("token: ")).isEmpty();
-        console.say(Files.readString(framework.seat().dataDir().resolve("console.token"))
+        console.say(Files.readString(framework.seat().dataDir().resolve("member/kvorum/console.token"))
                 .strip());
         assertThat(console.until(PROMPT)).isEmpty();
         return console;

@@ -127,6 +127,7 @@ class DecodersTest {
             "Subject",
             // These read only what Kvorum has written, or only look for damage.
             "BackendImage",
+            "SnapshotFiles",
             "CountedReply",
             "LogContent",
             "WireReader");

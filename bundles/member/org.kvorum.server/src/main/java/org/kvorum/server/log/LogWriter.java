@@ -135,13 +135,14 @@ public final class LogWriter {
             boolean received = false;
             HardState waiting = null;
             for (var ready : batch) {
-                var state = ready.hardState().orElse(waiting);
+                var earlier = waiting;
+                // Only the last hard state is written, after all entries: see Wal.append.
+                waiting = ready.hardState().orElse(waiting);
                 if (ready.canWait()) {
-                    waiting = state;
                     continue;
                 }
-                waiting = null;
                 if (ready.snapshot().isPresent()) {
+                    wal.append(List.of(), earlier);
                     savedIndex = ready.snapshot().get().index();
                     received = true;
                     FailPoint.RAFT_BEFORE_SAVE_SNAP.reach();
@@ -149,7 +150,10 @@ public final class LogWriter {
                     FailPoint.RAFT_AFTER_SAVE_SNAP.reach();
                 }
                 FailPoint.RAFT_BEFORE_SAVE.reach();
-                wal.append(ready.entries(), state);
+                boolean ends =
+                        ready == batch.get(batch.size() - 1) || ready.snapshot().isPresent();
+                wal.append(ready.entries(), ends ? waiting : null);
+                waiting = ends ? null : waiting;
                 sync |= ready.mustSync();
             }
             if (waiting != null) {

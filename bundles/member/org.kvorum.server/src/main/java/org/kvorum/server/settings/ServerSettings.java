@@ -113,12 +113,17 @@ public final class ServerSettings {
         return dataDirectory().resolve("member");
     }
 
-    public Path snapDirectory() {
-        return memberDirectory().resolve("snap");
+    public Path ownDirectory() {
+        return config.ownDirectory();
     }
 
-    public Path engineDirectory(String engine) {
-        return memberDirectory().resolve(engine);
+    /** Returns whether keys of the v2 store may be dropped. */
+    public boolean dropsV2Keys() {
+        return "write-only-skip-check".equals(config.values().get("v2-deprecation"));
+    }
+
+    public Path snapDirectory() {
+        return memberDirectory().resolve("snap");
     }
 
     public WalOptions wal() {

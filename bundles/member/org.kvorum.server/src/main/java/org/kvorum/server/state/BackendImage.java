@@ -20,14 +20,18 @@ import org.kvorum.bytes.Castagnoli;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Snapshot files for in-memory engines. Each file contains all buckets of a store.
  *
- * <p>A file is a sequence of blocks. Each has a big-endian {@code int} length, the CRC-32C of the block, and the block itself: records of bucket, key and
- * value. An empty block ends the file; without it, the file is incomplete.
+ * <p>A file is a sequence of blocks. Each has a big-endian {@code int} length, a checksum, and the block itself: records of bucket, key and value. An empty block
+ * ends the file; without it, the file is incomplete. The checksum is a CRC-32C of the log index and all blocks so far with their lengths, so zeros are no end,
+ * and a block is only valid in its place.
  */
 public final class BackendImage {
+    private static final Logger LOG = LoggerFactory.getLogger(BackendImage.class);
     private static final String SUFFIX = ".image";
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int BLOCK_HEADER_BYTES = 2 * Integer.BYTES;
@@ -51,7 +55,7 @@ public final class BackendImage {
         var temporary = directory.resolve("tmp" + SUFFIX);
         disk.delete(temporary);
         try (var file = disk.openForWriting(temporary)) {
-            var blocks = new BlockWriter(file);
+            var blocks = new BlockWriter(file, index);
             for (var bucket : Bucket.all()) {
                 try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                     while (cursor.next()) {
@@ -69,10 +73,22 @@ public final class BackendImage {
     /** Fills an empty store from the image for the log index. Returns whether there is a complete image. */
     boolean load(long index, Store store) throws IOException {
         var path = path(index);
-        if (!disk.exists(path) || !readBlocks(path, batch -> {})) {
+        if (!disk.exists(path)) {
             return false;
         }
-        return readBlocks(path, store::write);
+        if (readBlocks(index, batch -> {}) && readBlocks(index, store::write)) {
+            return true;
+        }
+        LOG.atWarn().addKeyValue("path", path.toString()).log("the image is damaged, and is not used");
+        return false;
+    }
+
+    private static int firstChecksum(long index) {
+        return Castagnoli.update(0, Bytes.bigEndian(index));
+    }
+
+    private static int nextChecksum(int before, Bytes block) {
+        return Castagnoli.update(Castagnoli.update(before, Bytes.bigEndian(block.length())), block);
     }
 
     /** Deletes all images. */
@@ -109,8 +125,9 @@ public final class BackendImage {
         void accept(WriteBatch batch);
     }
 
-    private boolean readBlocks(Path path, BatchSink sink) throws IOException {
-        try (var file = disk.openForReading(path)) {
+    private boolean readBlocks(long index, BatchSink sink) throws IOException {
+        try (var file = disk.openForReading(path(index))) {
+            int expected = firstChecksum(index);
             long position = 0;
             while (true) {
                 var header = read(file, position, BLOCK_HEADER_BYTES);
@@ -120,13 +137,14 @@ public final class BackendImage {
                 int length = header.getInt();
                 int crc = header.getInt();
                 position += BLOCK_HEADER_BYTES;
-                if (length == 0) {
-                    return true;
-                }
                 var block = length < 0 ? null : read(file, position, length);
                 var body = block == null ? Bytes.EMPTY : Bytes.copyOf(block);
-                if (body.length() != length || Castagnoli.update(0, body) != crc) {
+                expected = nextChecksum(expected, body);
+                if (body.length() != length || expected != crc) {
                     return false;
+                }
+                if (length == 0) {
+                    return true;
                 }
                 sink.accept(decode(body));
                 position += length;
@@ -175,8 +193,10 @@ public final class BackendImage {
         private WireWriter block = new WireWriter(BLOCK_BYTES);
         private long position;
         private long synced;
+        private int crc;
 
-        BlockWriter(DiskFile file) {
+        BlockWriter(DiskFile file, long index) {
+            this.crc = firstChecksum(index);
             this.file = file;
         }
 
@@ -202,9 +222,10 @@ public final class BackendImage {
         }
 
         private void write(Bytes body) throws IOException {
+            crc = nextChecksum(crc, body);
             var framed = ByteBuffer.allocate(BLOCK_HEADER_BYTES + body.length())
                     .putInt(body.length())
-                    .putInt(Castagnoli.update(0, body))
+                    .putInt(crc)
                     .put(body.asByteBuffer())
                     .flip();
             file.write(framed, position);

@@ -4,6 +4,7 @@ package org.kvorum.server.state;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.storage.Backend;
 import org.slf4j.Logger;
@@ -28,17 +29,26 @@ public final class Defragmentation {
         long size = backend.sizeBytes();
         long inUse = backend.sizeInUseBytes();
         LOG.info("starting defragment");
-        return backend.defragment().thenRun(() -> {
-            LOG.atInfo()
-                    .addKeyValue("path", folder)
-                    .addKeyValue("current-db-size-bytes-diff", backend.sizeBytes() - size)
-                    .addKeyValue("current-db-size-bytes", backend.sizeBytes())
-                    .addKeyValue("current-db-size-in-use-bytes-diff", backend.sizeInUseBytes() - inUse)
-                    .addKeyValue("current-db-size-in-use-bytes", backend.sizeInUseBytes())
-                    .addKeyValue("took", Duration.ofNanos(ticker.nanos() - begun))
-                    .log("finished defragmenting directory");
-            LOG.info("finished defragment");
-        });
+        return backend.defragment()
+                .thenRun(() -> {
+                    LOG.atInfo()
+                            .addKeyValue("path", folder)
+                            .addKeyValue("current-db-size-bytes-diff", backend.sizeBytes() - size)
+                            .addKeyValue("current-db-size-bytes", backend.sizeBytes())
+                            .addKeyValue("current-db-size-in-use-bytes-diff", backend.sizeInUseBytes() - inUse)
+                            .addKeyValue("current-db-size-in-use-bytes", backend.sizeInUseBytes())
+                            .addKeyValue("took", Duration.ofNanos(ticker.nanos() - begun))
+                            .log("finished defragmenting directory");
+                    LOG.info("finished defragment");
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                        LOG.atWarn()
+                                .addKeyValue("error", String.valueOf(cause == null ? failure : cause.getMessage()))
+                                .log("failed to defragment");
+                    }
+                });
     }
 
     /** Defragments if at least {@code thresholdBytes} are free; 0 disables this. */

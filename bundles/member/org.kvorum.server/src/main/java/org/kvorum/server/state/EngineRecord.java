@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the file {@code member/engine}, which names the storage engine that holds the data of a member. An engine switch takes effect when it
+ * Reads and writes the file {@code member/kvorum/engine}, which names the storage engine that holds the data of a member. An engine switch takes effect when it
  * replaces this file. At later starts, the file overrides {@code --storage-engine}. All methods block.
  */
 public final class EngineRecord {
@@ -44,9 +44,9 @@ public final class EngineRecord {
     private final Disk disk;
     private final Path directory;
 
-    public EngineRecord(Disk disk, Path memberDirectory) {
+    public EngineRecord(Disk disk, Path ownDirectory) {
         this.disk = disk;
-        this.directory = memberDirectory;
+        this.directory = ownDirectory;
     }
 
     /** The file may name either engine after a crash, because the directory could not be synced. So the member must stop and delete neither store. */
@@ -65,7 +65,7 @@ public final class EngineRecord {
      * @throws StartException if the directory cannot be read
      */
     public static String engineOf(Disk disk, MemberSettings settings) {
-        var record = new EngineRecord(disk, new ServerSettings(settings).memberDirectory());
+        var record = new EngineRecord(disk, new ServerSettings(settings).ownDirectory());
         try {
             return record.engineOfData().orElse(settings.get(Setting.STORAGE_ENGINE));
         } catch (IOException e) {
@@ -113,16 +113,9 @@ public final class EngineRecord {
     }
 
     /**
-     * Returns whether the data directory is that of an etcd, which may open it again. This ends with the first engine switch.
-     *
-     * @throws StartException if the directory cannot be read
-     */
-    public boolean isFoundedByEtcd() {
-        try {
-            return disk.exists(path()) && words().length == 2 && words()[1].equals(FOUNDED_BY_ETCD);
-        } catch (IOException e) {
-            throw new StartException("cannot read " + path() + ": " + FileFailure.reason(e), e);
-        }
+     * Returns whether the data directory is that of an etcd, which may open it again. This ends with the first engine switch. */
+    public boolean isFoundedByEtcd() throws IOException {
+        return disk.exists(path()) && words().length == 2 && words()[1].equals(FOUNDED_BY_ETCD);
     }
 
     /** Writes the file for the data directory of an etcd. */

@@ -20,8 +20,8 @@ import org.kvorum.api.storage.StoreOptions;
  * that a crash at any time leaves one complete store:
  *
  * <pre>
- *   member/xodus                     the first store of a member
- *   member/xodus-000000000001e240    a store that was filled with the state at that log index
+ *   member/kvorum/xodus                     the first store of a member
+ *   member/kvorum/xodus-000000000001e240    a store that was filled with the state at that log index
  * </pre>
  *
  * A filled store is complete when it has a consistent index, which is written last. All older stores can then be deleted.
@@ -50,9 +50,9 @@ public final class EngineStores {
         return engine;
     }
 
-    /** Returns the path of etcd's database in the directory of a member. */
-    public static Path databaseOfEtcd(Path memberDirectory) {
-        return memberDirectory.resolve("snap").resolve(DATABASE);
+    /** Returns the path of etcd's database, next to the member's own directory. */
+    public static Path databaseOfEtcd(Path ownDirectory) {
+        return ownDirectory.resolveSibling("snap").resolve(DATABASE);
     }
 
     private boolean isOfEtcd() {
@@ -69,13 +69,8 @@ public final class EngineStores {
 
     /** Deletes all stores of the engine; none of them may be open. */
     void deleteAll() throws IOException {
-        for (var name : disk.list(parent)) {
-            if (isOf(engine.name(), name)) {
-                deleteTree(parent.resolve(name));
-            }
-        }
-        if (isOfEtcd()) {
-            disk.delete(databaseOfEtcd(parent));
+        for (var path : paths()) {
+            deleteTree(path);
         }
     }
 
@@ -84,18 +79,55 @@ public final class EngineStores {
         deleteWhole(parent.resolve(name));
     }
 
-    /** Opens the newest complete store, or creates one if there is none, and deletes the others. */
-    public Store openNewest() throws IOException {
+    /** An open store and the name of its directory. */
+    public record Named(Store store, String name) {}
+
+    /** Opens the newest complete store, or creates one if there is none. The others stay until {@link #keepOnly}. */
+    public Named openNewest() throws IOException {
         for (var name : filledNewestFirst()) {
             var store = open(name);
-            if (indexInEtcdsPlace() < ConsistentIndex.of(store).index()) {
-                deleteAllBut(name);
-                return store;
+            boolean newest = false;
+            try {
+                newest = indexInEtcdsPlace() < ConsistentIndex.of(store).index();
+            } finally {
+                if (!newest) {
+                    store.close();
+                }
             }
-            store.close();
-            deleteTree(parent.resolve(name));
+            if (newest) {
+                return new Named(store, name);
+            }
         }
-        return isOfEtcd() ? open(databaseOfEtcd(parent).getParent()) : open(engine.name());
+        return new Named(isOfEtcd() ? open(databaseOfEtcd(parent).getParent()) : open(engine.name()), engine.name());
+    }
+
+    /** Deletes all other stores, which must be closed. */
+    public void keepOnly(String kept) throws IOException {
+        for (var name : filledNewestFirst()) {
+            if (!name.equals(kept)) {
+                deleteTree(parent.resolve(name));
+            }
+        }
+        if (!kept.equals(engine.name())) {
+            deleteAllBut(kept);
+        }
+    }
+
+    /** Returns the files and directories of all stores. */
+    public List<Path> paths() throws IOException {
+        var paths = new ArrayList<Path>();
+        disk.list(parent).stream()
+                .filter(name -> isOf(engine.name(), name))
+                .forEach(name -> paths.add(parent.resolve(name)));
+        if (isOfEtcd() && disk.exists(databaseOfEtcd(parent))) {
+            paths.add(databaseOfEtcd(parent));
+        }
+        return paths;
+    }
+
+    /** Returns the place of the store that is not filled from a received database. */
+    public Path place() {
+        return isOfEtcd() ? databaseOfEtcd(parent) : parent.resolve(engine.name());
     }
 
     /**
@@ -136,7 +168,7 @@ public final class EngineStores {
         deleteTree(parent.resolve(name(index)));
     }
 
-    private String name(long index) {
+    String name(long index) {
         return engine.name() + "-" + HexFormat.of().toHexDigits(index);
     }
 
@@ -196,7 +228,8 @@ public final class EngineStores {
         }
     }
 
-    private void deleteWhole(Path path) throws IOException {
+    /** Deletes a file, or a directory with all its contents. */
+    public void deleteWhole(Path path) throws IOException {
         List<String> children;
         try {
             children = disk.list(path);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *   1. create a store of the new engine                              | after a crash here, the old engine
  *   2. copy the records to it, and write new ones to both stores     | stays in use, and the new store
  *   3. save a state from which the new engine can start              | is deleted
- *   4. between two commits: write the new engine to member/engine  <--- the switch takes effect
+ *   4. between two commits: write the new engine to the file engine <--- the switch takes effect
  *   5. use the new store in the backend                              | after a crash here, the new engine
  *   6. close the old store after its last reader, and delete it      | is in use, and the old store is deleted
  * </pre>

@@ -4,6 +4,7 @@ package org.kvorum.server.state;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
@@ -21,6 +22,9 @@ public final class ReceivedDatabases {
     private static final String SUFFIX = ".snap.db";
     private static final int NAME_LENGTH = 16 + SUFFIX.length();
     private static final long RECORDS_A_LINE = 1_000_000;
+
+    /** Other buckets, such as the counters of a backend, describe the sender's file. */
+    private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
 
     private final Disk disk;
     private final Path directory;
@@ -107,7 +111,7 @@ public final class ReceivedDatabases {
                     if (write.key().equals(ConsistentIndex.INDEX) && value != null) {
                         found = value.longAt(0);
                     }
-                } else if (value != null) {
+                } else if (value != null && BUCKETS.contains(write.bucket())) {
                     kept.put(write.bucket(), write.key(), value);
                 }
             }

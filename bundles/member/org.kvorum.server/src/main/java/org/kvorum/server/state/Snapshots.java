@@ -110,7 +110,7 @@ public final class Snapshots {
     }
 
     /** Takes a snapshot now, or after the running one. Completes when everything that was applied before the call is durable. Apply loop only. */
-    CompletableFuture<Void> takeNow() {
+    public CompletableFuture<Void> takeNow() {
         if (!busy) {
             return take();
         }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
@@ -49,6 +48,7 @@ public final class StateFiles {
     StateFiles(
             Disk disk,
             Path snapDirectory,
+            Path imageDirectory,
             SnapshotFormat databases,
             StorageEngine engine,
             Function<StorageEngine, EngineStores> storesOf) {
@@ -56,7 +56,7 @@ public final class StateFiles {
         this.storesOf = storesOf;
         this.stores = storesOf.apply(engine);
         this.received = new ReceivedDatabases(disk, snapDirectory, databases, this::stores);
-        this.image = new BackendImage(disk, snapDirectory);
+        this.image = new BackendImage(disk, imageDirectory);
     }
 
     /** Returns the files of a member with these settings. */
@@ -66,9 +66,10 @@ public final class StateFiles {
         return new StateFiles(
                 disk,
                 options.snapDirectory(),
+                options.ownDirectory(),
                 databases,
                 engine,
-                each -> new EngineStores(disk, each, options.memberDirectory(), cache, options.fsync()));
+                each -> new EngineStores(disk, each, options.ownDirectory(), cache, options.fsync()));
     }
 
     /** Returns the stores of the engine in use. */
@@ -118,51 +119,60 @@ public final class StateFiles {
     /**
      * The state from which a member restarts.
      *
-     * @param store the open store; no other store is left
-     * @param start the snapshot from which the log continues this state; empty if the log begins after the state of the store
+     * @param store the open store
+     * @param name its name for {@link EngineStores#keepOnly}
+     * @param index the last log entry that it contains
      */
-    public record Found(Store store, Optional<WalSnapshot> start) {}
+    public record Found(Store store, String name, long index) {}
 
-    /** Opens the newest state. Finishes the installation of a received database if it was interrupted. */
-    public Found open(WalFactory wals, WalOptions log) throws IOException {
-        return engine().durable() ? openStore(wals, log) : fill(image, snapshotsNewestFirst(disk, wals, log));
+    /**
+     * Opens the newest state, and deletes nothing. It is older than the newest snapshot if files are missing. Finishes the installation of a received database
+     * if it was interrupted.
+     *
+     * @param newest the newest snapshot record of the log
+     */
+    public Found open(WalFactory wals, WalOptions log, WalSnapshot newest) throws IOException {
+        if (!engine().durable()) {
+            return fill(snapshotsNewestFirst(disk, wals, log));
+        }
+        var opened = stores.openNewest();
+        boolean used = false;
+        try {
+            long applied = ConsistentIndex.of(opened.store()).index();
+            used = newest.index() <= applied || !received.exists(newest.index());
+            if (used) {
+                return new Found(opened.store(), opened.name(), applied);
+            }
+        } finally {
+            if (!used) {
+                opened.store().close();
+            }
+        }
+        return load(newest);
     }
 
-    private Found openStore(WalFactory wals, WalOptions log) throws IOException {
-        // Read the log first: if it is damaged, this throws before a store is open.
-        var newest = wals.newestSnapshot(disk, log, Long.MAX_VALUE);
-        var store = stores.openNewest();
-        long applied = ConsistentIndex.of(store).index();
-        if (newest.isEmpty() || newest.get().index() <= applied) {
-            return new Found(store, newest);
-        }
-        var snapshot = newest.get();
-        if (received.exists(snapshot.index())) {
-            store.close();
-            var filled = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
-            stores.deleteAllBut(snapshot.index());
-            return new Found(filled, newest);
-        }
-        return new Found(store, wals.newestSnapshot(disk, log, applied));
+    private Found load(WalSnapshot snapshot) throws IOException {
+        var filled = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
+        return new Found(filled, stores.name(snapshot.index()), snapshot.index());
     }
 
-    /** Fills a store from the newest complete image. The beginning of the log needs no image. */
-    private Found fill(BackendImage images, List<WalSnapshot> newestFirst) throws IOException {
+    /** Fills a store from the newest complete image; it stays empty if there is none. */
+    private Found fill(List<WalSnapshot> newestFirst) throws IOException {
         for (var snapshot : newestFirst) {
-            var store = stores.openNewest();
-            if (snapshot.index() == 0 || images.load(snapshot.index(), store)) {
-                return new Found(store, Optional.of(snapshot));
+            var empty = stores.openNewest();
+            if (image.load(snapshot.index(), empty.store())) {
+                return new Found(empty.store(), empty.name(), snapshot.index());
             }
-            store.close();
+            empty.store().close();
             if (received.exists(snapshot.index())) {
-                var filled = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
-                return new Found(filled, Optional.of(snapshot));
+                return load(snapshot);
             }
         }
-        return new Found(stores.openNewest(), Optional.of(WalSnapshot.START));
+        var empty = stores.openNewest();
+        return new Found(empty.store(), empty.name(), 0);
     }
 
-    public static List<WalSnapshot> snapshotsNewestFirst(Disk disk, WalFactory wals, WalOptions log)
+    private static List<WalSnapshot> snapshotsNewestFirst(Disk disk, WalFactory wals, WalOptions log)
             throws IOException {
         var snapshots = new ArrayList<>(wals.validSnapshots(disk, log));
         Collections.reverse(snapshots);

@@ -84,7 +84,7 @@ final class EngineRecordTest {
     }
 
     private Path member() {
-        return directory.resolve("member");
+        return directory.resolve("member/kvorum");
     }
 
     private EngineRecord record() {

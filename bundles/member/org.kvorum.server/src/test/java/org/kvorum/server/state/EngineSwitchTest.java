@@ -205,12 +205,12 @@ final class EngineSwitchTest {
             put(member, "k", "v");
             cluster.stop("m");
             // As after a crash when the target was complete, but the record not yet written.
-            Files.createDirectories(directory.resolve("m/member/xodus-0000000000000003"));
+            Files.createDirectories(directory.resolve("m/member/kvorum/xodus-0000000000000003"));
             var again = cluster.restart("m");
             assertThat(keys(again)).isEqualTo(1);
             assertThat(stored()).isEmpty();
             get(again.switchEngine("xodus"));
-            var image = directory.resolve("m/member/snap/00000000000000ff.image");
+            var image = directory.resolve("m/member/kvorum/00000000000000ff.image");
             cluster.stop("m");
             Files.writeString(image, "an image of old");
             assertThat(keys(cluster.restart("m"))).isEqualTo(1);
@@ -223,7 +223,7 @@ final class EngineSwitchTest {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "memory")) {
             put(cluster.found("m").member("m"), "k", "v");
             cluster.stop("m");
-            Files.writeString(directory.resolve("m/member/engine"), "rocks\n");
+            Files.writeString(directory.resolve("m/member/kvorum/engine"), "rocks\n");
             assertThatThrownBy(() -> cluster.restart("m"))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("lies in the storage engine rocks")
@@ -244,13 +244,13 @@ final class EngineSwitchTest {
     }
 
     private String record() throws Exception {
-        return Files.readString(directory.resolve("m/member/engine")).strip();
+        return Files.readString(directory.resolve("m/member/kvorum/engine")).strip();
     }
 
     /** Returns the engines that have stores on disk. */
     private String stored() {
         var names = new java.util.TreeSet<String>();
-        var directories = directory.resolve("m/member").toFile().list();
+        var directories = directory.resolve("m/member/kvorum").toFile().list();
         for (var name : directories == null ? new String[0] : directories) {
             if (name.matches("(xodus|failing|bbolt-).*")) {
                 names.add(name.replaceAll("(?<!bbolt)-[0-9a-f]{16}$", ""));

@@ -224,12 +224,15 @@ class SnapshotInstallerTest {
         var engine = new BboltEngine();
         // The member was killed before it could move the filled store to its place. Then an etcd has worked on the
         // received database.
-        write(files(engine).stores().create(20), 20);
+        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, false);
+        write(stores.create(20), 20);
         write(engine.on(environment.disk()).open(new StoreOptions(directory.resolve("snap"), 1 << 20, false)), 30);
-        try (var store = files(engine).stores().openNewest()) {
+        var newest = stores.openNewest();
+        try (var store = newest.store()) {
             assertThat(ConsistentIndex.of(store).index()).isEqualTo(30);
         }
-        assertThat(directory.resolve("bbolt-0000000000000014")).doesNotExist();
+        stores.keepOnly(newest.name());
+        assertThat(directory.resolve("kvorum/bbolt-0000000000000014")).doesNotExist();
     }
 
     private static void write(Store store, long index) {
@@ -270,7 +273,7 @@ class SnapshotInstallerTest {
         assertThat(engine.storesOpen()).isZero();
         assertThat(failed).isNotDone();
         var files = files(engine);
-        try (var store = files.stores().openNewest()) {
+        try (var store = files.stores().openNewest().store()) {
             assertThat(ConsistentIndex.of(store).index()).isEqualTo(20);
         }
     }
@@ -318,6 +321,7 @@ class SnapshotInstallerTest {
     private StateFiles files(StorageEngine engine) {
         return new StateFiles(
                 environment.disk(),
+                directory,
                 directory,
                 format,
                 engine,
@@ -383,8 +387,9 @@ class SnapshotInstallerTest {
         }
 
         State(StorageEngine engine, StateFiles files) throws IOException {
-            backend = new BufferedBackend(
-                    files.stores().openNewest(), engine.durable(), BackendOptions.DEFAULT, commitLoop);
+            var newest = files.stores().openNewest();
+            files.stores().keepOnly(newest.name());
+            backend = new BufferedBackend(newest.store(), engine.durable(), BackendOptions.DEFAULT, commitLoop);
             lessor = new HeapLessorFactory(Metrics.none())
                     .open(backend, new LessorOptions(1, false, false), environment.ticker(), environment.random());
             store = new MvccStoreFactory().open(backend, lessor, KvOptions.DEFAULT, background);

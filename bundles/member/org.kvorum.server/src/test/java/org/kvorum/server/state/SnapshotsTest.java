@@ -121,7 +121,7 @@ final class SnapshotsTest {
     @Test
     void imagesAreKeptUntilTheLogHasARecordForALaterOne() throws Exception {
         var files = files(new MemoryEngine());
-        try (var store = files.stores().openNewest();
+        try (var store = files.stores().openNewest().store();
                 var view = store.view()) {
             for (long index : new long[] {5, 7, 8, 12}) {
                 files.image().save(index, view);
@@ -176,6 +176,7 @@ final class SnapshotsTest {
     private StateFiles files(StorageEngine engine) {
         return new StateFiles(
                 environment.disk(),
+                directory,
                 directory,
                 new BboltFormat(),
                 engine,

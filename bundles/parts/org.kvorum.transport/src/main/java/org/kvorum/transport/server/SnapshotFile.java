@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
+import org.kvorum.api.env.FailPoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +80,12 @@ public final class SnapshotFile {
                     disk.delete(temporary);
                 } else {
                     disk.rename(temporary, target);
+                    FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC.reach();
                 }
-                disk.syncDirectory(directory);
+                failure = FailPoint.SNAP_DB_DIR_SYNC_ERROR.failure();
+                if (failure == null) {
+                    disk.syncDirectory(directory);
+                }
             } catch (IOException e) {
                 failure = String.valueOf(e);
             }

@@ -13,6 +13,7 @@ import org.kvorum.command.DowngradeInfoSet;
 import org.kvorum.command.LegacyRequest;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -58,6 +59,24 @@ public interface Membership {
      * @throws IllegalArgumentException if it is malformed
      */
     void restoreLegacy(Bytes legacyStore);
+
+    /**
+     * Corrects the members, and a missing cluster version, from the snapshot file and the log, which etcd up to 3.5 trusts instead of its database. Called before
+     * entries are applied.
+     *
+     * @param legacyStore the JSON from the snapshot before the entries; empty at the start of the log
+     * @param applied the entries after it that the backend contains, or at least those that change members or the version
+     * @throws IllegalArgumentException if the JSON is malformed
+     */
+    void recoverLegacy(Bytes legacyStore, List<Entry> applied);
+
+    /**
+     * Returns the path of a key, user or role in the JSON form of a snapshot; empty if it has only the members and the version.
+     *
+     * @param legacyStore may be empty
+     * @throws IllegalArgumentException if it is malformed
+     */
+    Optional<String> legacyKey(Bytes legacyStore);
 
     /** Returns the reason to refuse the change, or empty if it is valid. */
     Optional<ErrorCode> validate(ConfChange change);

@@ -25,6 +25,8 @@ public enum FailPoint {
     RAFT_DROP_HEARTBEAT("raftDropHeartbeat"),
     WAL_BEFORE_SYNC("walBeforeSync"),
     WAL_AFTER_SYNC("walAfterSync"),
+    SNAP_DB_RENAME_BEFORE_DIR_SYNC("snapDBRenameBeforeDirSync"),
+    SNAP_DB_DIR_SYNC_ERROR("snapDBDirSyncError"),
     APPLY_BEFORE_OPEN_SNAPSHOT("applyBeforeOpenSnapshot"),
     APPLY_AFTER_OPEN_SNAPSHOT("applyAfterOpenSnapshot"),
     BEFORE_APPLY_ONE_ENTRY_NORMAL("beforeApplyOneEntryNormal"),

@@ -28,6 +28,16 @@ public record MemberSettings(Map<String, String> values) {
         return Path.of(path.isEmpty() ? get(Setting.NAME) + ".etcd" : path);
     }
 
+    /** Returns the directory for all files that etcd does not know. It is below {@code member}, because other programs keep their files next to that. */
+    public Path ownDirectory() {
+        return ownDirectory(dataDirectory());
+    }
+
+    /** Returns {@link #ownDirectory()} for a data directory. */
+    public static Path ownDirectory(Path dataDirectory) {
+        return dataDirectory.resolve("member").resolve("kvorum");
+    }
+
     /** Returns a setting as text. */
     public String text(Setting<?> setting) {
         return text(setting.flag());

@@ -18,6 +18,9 @@ public interface Wal extends Closeable {
     /**
      * Appends entries, then the hard state if it is given and differs from the last one. Entries may overwrite the end of the log. The data is durable only
      * after {@link #sync()}. May start a new segment.
+     *
+     * <p>A write after unsynced entries and a hard state syncs these first, so that a reader can tell damage from an incomplete write. To save that sync, pass a
+     * hard state only with the last entries of a batch.
      */
     void append(List<Entry> entries, @Nullable HardState hardState) throws IOException;
 

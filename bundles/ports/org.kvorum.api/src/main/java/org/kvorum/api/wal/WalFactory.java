@@ -10,6 +10,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.Snapshot;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Creates and opens logs. */
@@ -47,10 +48,17 @@ public interface WalFactory {
     Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException;
 
     /**
-     * Opens a log for appending, and reads all entries after the snapshot. An incomplete record at the end is cut off; the damaged segment is kept as
-     * {@code .broken}.
+     * Opens a log for appending, and reads all entries after the snapshot. Changes no file: only the first write or {@link Wal#sync} cuts off an incomplete
+     * write at the end, keeps a copy of that segment as {@code .broken}, and makes the entries that were read durable.
      *
      * @throws WalException if the log is damaged in another place than its end, is locked by another process, or has no such snapshot record
      */
     WalRecovery open(Disk disk, WalOptions options, WalSnapshot start) throws IOException;
+
+    /**
+     * Returns the content of the {@code .snap} file of a snapshot record; empty if there is no such file.
+     *
+     * @throws WalException if the file is damaged
+     */
+    Optional<Snapshot> readSnapshot(Disk disk, WalOptions options, WalSnapshot record) throws IOException;
 }
