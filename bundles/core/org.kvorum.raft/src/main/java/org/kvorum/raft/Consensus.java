@@ -20,6 +20,7 @@ final class Consensus {
     private long term;
     private long vote;
     private long leader;
+    private boolean declinesLeadership;
     private Role role = new Follower(this);
     private List<ReadState> readStates = new ArrayList<>();
 
@@ -156,6 +157,17 @@ final class Consensus {
         leader = 0;
         timers.restart();
         tracker.reset(log.lastIndex() + 1);
+    }
+
+    void declineLeadership(boolean declines) {
+        declinesLeadership = declines;
+        if (role instanceof Leader leading) {
+            leading.resignIfDeclining();
+        }
+    }
+
+    boolean declinesLeadership() {
+        return declinesLeadership;
     }
 
     void voteFor(long candidate) {

@@ -3,6 +3,9 @@ package org.kvorum.raft;
 
 /** The rules for requesting votes and for granting them. */
 final class Elections {
+    /** A member that declines the leadership campaigns only after this many election timeouts. */
+    private static final int DECLINING_TIMEOUTS = 4;
+
     private final Consensus consensus;
 
     Elections(Consensus consensus) {
@@ -21,7 +24,8 @@ final class Elections {
 
     /** Counts a tick without a leader, and campaigns after the election timeout. */
     void tick() {
-        if (consensus.timers().electionTick() && isPromotable()) {
+        if (consensus.timers().electionTick(consensus.declinesLeadership() ? DECLINING_TIMEOUTS : 1)
+                && isPromotable()) {
             consensus.timers().restartElection();
             campaign();
         }

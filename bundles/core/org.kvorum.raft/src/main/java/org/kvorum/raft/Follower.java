@@ -80,7 +80,9 @@ final class Follower extends Role {
 
     @Override
     public Outcome timeoutNow(Message.TimeoutNow message) {
-        return consensus.elections().campaign(Elections.Kind.TRANSFER);
+        return consensus.declinesLeadership()
+                ? Outcome.IGNORED
+                : consensus.elections().campaign(Elections.Kind.TRANSFER);
     }
 
     @Override

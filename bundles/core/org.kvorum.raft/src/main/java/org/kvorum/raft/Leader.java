@@ -2,7 +2,9 @@
 package org.kvorum.raft;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.tracker.Progress;
@@ -17,6 +19,9 @@ final class Leader extends Role {
     private final List<Message.ReadIndex> earlyReads = new ArrayList<>();
 
     private long transferee;
+
+    /** The voters that this leader has asked to take over because it cannot go on. They may be unable, too, so the others are asked first. */
+    private final Set<Long> askedToSucceed = new HashSet<>();
 
     /** No new membership change is accepted before this index is applied. */
     private long pendingConfIndex;
@@ -70,7 +75,7 @@ final class Leader extends Role {
     @Override
     void tick() {
         if (consensus.timers().quorumTick()) {
-            long successor = isLogStuck() ? successor() : 0;
+            long successor = isLogStuck() || consensus.declinesLeadership() ? successor() : 0;
             boolean deposed = consensus.config().elections().checkQuorum() && !checkQuorum();
             if (deposed || isLeaving()) {
                 consensus.becomeFollower(consensus.term(), 0);
@@ -88,6 +93,15 @@ final class Leader extends Role {
                 return;
             }
             replicator.heartbeat(reads.context());
+            resignIfDeclining();
+        }
+    }
+
+    /** Asks another voter to take over, if this member declines the leadership and no transfer is running. */
+    void resignIfDeclining() {
+        long successor = consensus.declinesLeadership() && transferee == 0 ? successor() : 0;
+        if (successor != 0) {
+            transferTo(successor);
         }
     }
 
@@ -113,16 +127,30 @@ final class Leader extends Role {
         return stuck;
     }
 
-    /** Returns the other voter that has most of the log, of those that have answered since the last check of the quorum; 0 if there is none. */
+    /**
+     * Selects the next voter to ask for a takeover; 0 if there is none. It has most of the log, of those that receive entries, have answered since the last check
+     * of the quorum, and were not asked yet.
+     */
     private long successor() {
         long best = 0;
         long most = 0;
         for (long voter : consensus.tracker().membership().voters()) {
             var member = consensus.tracker().progress(voter);
-            if (voter != consensus.id() && member != null && member.isRecentlyActive() && most < member.match()) {
+            if (voter != consensus.id()
+                    && !askedToSucceed.contains(voter)
+                    && member != null
+                    && member.isRecentlyActive()
+                    && member.state() == ProgressState.REPLICATE
+                    && most < member.match()) {
                 best = voter;
                 most = member.match();
             }
+        }
+        if (best != 0) {
+            askedToSucceed.add(best);
+        } else if (!askedToSucceed.isEmpty()) {
+            askedToSucceed.clear();
+            return successor();
         }
         return best;
     }
@@ -378,6 +406,10 @@ final class Leader extends Role {
         // An append was probably lost.
         if (member != null && member.state() == ProgressState.REPLICATE) {
             member.becomeProbe();
+        }
+        if (id == transferee && consensus.declinesLeadership()) {
+            transferee = 0;
+            resignIfDeclining();
         }
     }
 

@@ -98,6 +98,14 @@ public final class Raft {
         return step(new Message.TransferLeader(consensus.id(), transferee, 0));
     }
 
+    /**
+     * Sets whether this member declines the leadership, because it stops or cannot work. As a leader, it then asks the other voters in turn to take over. As a
+     * follower, it ignores such requests, and campaigns only when no other member has won for several election timeouts: its log may be the only complete one.
+     */
+    public void declineLeadership(boolean declines) {
+        consensus.declineLeadership(declines);
+    }
+
     /** Forgets the leader, so that this follower may vote at once. Call it if the leader is known to be gone. */
     public Outcome forgetLeader() {
         return consensus.role().forgetLeader();

@@ -26,10 +26,10 @@ final class Timers {
         electionElapsed = 0;
     }
 
-    /** Counts a tick without a leader; returns whether the election timeout has passed. */
-    boolean electionTick() {
+    /** Counts a tick without a leader; returns whether so many election timeouts have passed. */
+    boolean electionTick(int timeouts) {
         electionElapsed++;
-        return electionTimeout <= electionElapsed;
+        return (long) timeouts * electionTimeout <= electionElapsed;
     }
 
     /** Counts a tick of a leader; returns whether an election timeout (not random) has passed, and then restarts it. */

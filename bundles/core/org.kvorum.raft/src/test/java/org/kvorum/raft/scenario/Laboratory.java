@@ -59,6 +59,10 @@ final class Laboratory {
                         bench.raft.readIndex(Bytes.utf8(command.arguments().get(1)))));
         commands.put("transfer", on((bench, command) -> bench.raft.transferLeadership(command.number("to", 0))));
         commands.put("forget-leader", on((bench, command) -> bench.raft.forgetLeader()));
+        commands.put("decline", on((bench, command) -> {
+            bench.raft.declineLeadership(true);
+            return "";
+        }));
         commands.put("unreachable", on((bench, command) -> {
             bench.raft.reportUnreachable(command.number(1));
             return "";
