@@ -265,6 +265,7 @@ final class Translation {
                     LEASE_TTL_TOO_LARGE,
                     NOT_CAPABLE,
                     LEARNER_UNSUPPORTED,
+                    MEMBER_DAMAGED,
                     PROPOSAL_DROPPED,
                     CORRUPT,
                     PERMISSION_DENIED,

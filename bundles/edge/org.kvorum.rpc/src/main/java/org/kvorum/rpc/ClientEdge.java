@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
@@ -48,6 +49,11 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private static final int LONG_ANSWERS_PART = 8;
 
     private final EventLoop loop;
+
+    /** Makes the metrics page. It has no other work, so that a scrape waits for nothing. */
+    private final EventLoop scrapes;
+
+    private final CompletableFuture<Void> ready;
     private final LongAnswers longAnswers = new LongAnswers(Runtime.getRuntime().maxMemory() / LONG_ANSWERS_PART);
     private final Accounts accounts;
     private final LimitsFile limits;
@@ -76,6 +82,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.audit = audit(settings, environment, metrics);
         this.accounts = new Accounts(member, metrics, environment.ticker());
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
+        this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
         this.limits = new LimitsFile(accounts::limit, loop, environment.clock());
         this.gate = new MemberGate(member, metrics, loop, settings.electionTimeout(), accounts, audit);
         this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker());
@@ -103,9 +110,12 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                             pages,
                             settings.security().clientCertificates(),
                             ports.profiling(),
+                            scrapes,
                             environment.clock(),
                             ports.memory()));
-            ports.open(methods, http.forClients(), http.forMetrics(), http.nothing());
+            var report = ports.open(methods, http.forClients(), http.forMetrics(), http.nothing());
+            var joined = member.joined();
+            this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -115,6 +125,11 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     @Override
     public List<SocketAddress> addresses() {
         return ports.addresses();
+    }
+
+    /** Completes when the member has joined its cluster, so that clients are served; on a thread that may block. */
+    CompletableFuture<Void> ready() {
+        return ready;
     }
 
     /** Returns the slow requests. */
@@ -142,12 +157,13 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         ports.close();
         longAnswers.close();
         loop.close();
+        scrapes.close();
         if (audit != null) {
             audit.close();
         }
     }
 
-    private static List<RpcService> services(
+    private List<RpcService> services(
             Member member, EdgeSettings settings, Environment environment, Accounts accounts, Metrics metrics) {
         return List.of(
                 new KvService(member, settings.txnOpsMax(), settings.requestBytesMax()),
@@ -156,7 +172,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),
                 new AuthService(member),
-                new HealthService());
+                new HealthService(() -> member.fault().isEmpty(), loop));
     }
 
     private static @Nullable AuditLog audit(EdgeSettings settings, Environment environment, Metrics metrics) {

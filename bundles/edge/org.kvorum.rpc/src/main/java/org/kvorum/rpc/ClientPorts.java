@@ -100,31 +100,34 @@ final class ClientPorts implements AutoCloseable {
     }
 
     /**
-     * Starts to listen. Reports that the member is ready when it listens on all addresses.
+     * Starts to listen.
      *
      * @param clients the pages for clients
      * @param metrics the pages at the additional URLs for monitoring
      * @param nothing the answer of a gRPC port when HTTP has its own port
+     * @return logs that clients are served; drivers wait for these lines, so run it only when they are true
      * @throws UncheckedIOException if an address is not available
      */
-    void open(CallHandler methods, HttpSide clients, HttpSide metrics, HttpSide nothing) {
+    Runnable open(CallHandler methods, HttpSide clients, HttpSide metrics, HttpSide nothing) {
         boolean apart = !settings.clientHttpUrls().isEmpty();
         var reports = new ArrayList<Runnable>();
         for (var url : withoutTwins(settings.clientUrls())) {
             var http = apart ? nothing : clients;
             var bound = listeners.serveGrpc(url, methods, http, settings.limits(), of(url, settings.clientUrls()));
+            addresses.addAll(bound);
             reports.add(() -> served(url, apart ? "grpc" : "grpc+http", bound));
         }
         for (var url : withoutTwins(settings.clientHttpUrls())) {
             var bound = listeners.serveHttp(
                     url, clients, Origin.CLIENT, settings.limits(), of(url, settings.clientHttpUrls()));
+            addresses.addAll(bound);
             reports.add(() -> served(url, "http", bound));
         }
         for (var url : withoutTwins(settings.metricsUrls())) {
             listeners.serveHttp(url, metrics, Origin.OPERATION, settings.limits(), of(url, settings.metricsUrls()));
-            reports.add(() -> LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics"));
+            LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
         }
-        reports.forEach(Runnable::run);
+        return () -> reports.forEach(Runnable::run);
     }
 
     /** Omits a URL without TLS if another URL has the same address with TLS: one port can serve both. */
@@ -142,8 +145,7 @@ final class ClientPorts implements AutoCloseable {
         return new PortSecurity(security.tls(), plainToo, security.usersFromCertificates());
     }
 
-    private void served(ListenUrl url, String traffic, List<SocketAddress> bound) {
-        addresses.addAll(bound);
+    private static void served(ListenUrl url, String traffic, List<SocketAddress> bound) {
         LOG.info("ready to serve client requests");
         for (var address : bound) {
             LOG.atInfo()

@@ -49,7 +49,7 @@ final class ServedMember implements AutoCloseable {
     private final OfMember<Exposition> exposition;
 
     private @Nullable ClientEdge edge;
-    private @Nullable ServiceRegistration<ClientEndpointReady> ready;
+    private volatile @Nullable ServiceRegistration<ClientEndpointReady> ready;
     private @Nullable ServiceRegistration<?> channel;
     private @Nullable ServiceRegistration<?> slowRequests;
 
@@ -126,7 +126,9 @@ final class ServedMember implements AutoCloseable {
                 opened.reconfigure(EdgeSettings.of(source.current()));
             }
             var properties = FrameworkUtil.asDictionary(Map.of(Member.NAME, name));
-            ready = context.registerService(ClientEndpointReady.class, new ClientEndpointReady() {}, properties);
+            var unused = opened.ready()
+                    .thenRun(() -> ready = context.registerService(
+                            ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
             slowRequests = context.registerService(SlowRequests.class, opened.slowRequests(), properties);
             channel = context.registerService(Channel.class, new ChannelService(opened.localChannel()), properties);
         } catch (UncheckedIOException | IllegalArgumentException e) {
@@ -158,12 +160,14 @@ final class ServedMember implements AutoCloseable {
         if (slowRequests != null) {
             slowRequests.unregister();
         }
-        if (ready != null) {
-            ready.unregister();
-        }
         settings.close();
         if (edge != null) {
             edge.close();
+        }
+        // After the edge, whose thread may be registering it.
+        var mark = ready;
+        if (mark != null) {
+            mark.unregister();
         }
         registry.close();
         exposition.close();

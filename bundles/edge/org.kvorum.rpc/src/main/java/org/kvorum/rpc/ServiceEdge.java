@@ -47,7 +47,7 @@ final class ServiceEdge implements ClientEdgeFactory.Edge {
                 environment.ticker());
         var http = new PagesSide(pages, ports.profiling(), environment.clock(), ports.memory());
         try {
-            ports.open(methods, http, http, http);
+            ports.open(methods, http, http, http).run();
         } catch (RuntimeException e) {
             close();
             throw e;

@@ -441,13 +441,6 @@ final class GrpcEdgeTest {
     }
 
     @Test
-    void refusesCallsBeforeTheClusterHasAVersion() {
-        fixture.member.forgetVersion();
-
-        assertFails(() -> kv.put(put("a", "1")), Status.Code.FAILED_PRECONDITION, "etcdserver: not capable");
-    }
-
-    @Test
     void refusesMalformedMessagesWithTheErrorTextOfGrpcGo() {
         var method = KVGrpc.getPutMethod().toBuilder(
                         new Raw(), KVGrpc.getPutMethod().getResponseMarshaller())

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
@@ -34,6 +35,8 @@ final class KeptOpen implements Environment {
 
     /** Runs after the resources are closed, while the locks are still held. */
     private volatile AutoCloseable undo = () -> {};
+
+    private volatile BiConsumer<String, EventLoop> loopListener = (name, loop) -> {};
 
     KeptOpen(Environment environment) {
         this.environment = environment;
@@ -75,6 +78,11 @@ final class KeptOpen implements Environment {
         undo = task;
     }
 
+    /** Passes each loop that is created from now on to the listener, with its name. */
+    void onNewLoop(BiConsumer<String, EventLoop> listener) {
+        loopListener = listener;
+    }
+
     @Override
     public InstantSource clock() {
         return environment.clock();
@@ -109,6 +117,7 @@ final class KeptOpen implements Environment {
     public EventLoop newEventLoop(String name, Consumer<Throwable> failure) {
         var loop = environment.newEventLoop(name, failure);
         keep(loop);
+        loopListener.accept(name, loop);
         return loop;
     }
 

@@ -59,6 +59,15 @@ record Loops(
                 .toList();
     }
 
+    /** Lets the watchdog watch the loops that requests wait for. */
+    void watchBy(Watchdog watchdog) {
+        watchdog.watchClosely("kvorum-raft", raft);
+        watchdog.watchClosely("kvorum-wal", log);
+        watchdog.watchClosely("kvorum-apply", apply);
+        watchdog.watchClosely("kvorum-commit", commit);
+        watchdog.watchClosely("kvorum-watch", watch);
+    }
+
     StateLoops state() {
         return new StateLoops(apply, background);
     }

@@ -55,8 +55,10 @@ import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.Promotion;
 import org.kvorum.server.cluster.QuorumGuard;
 import org.kvorum.server.cluster.Reconfiguration;
+import org.kvorum.server.lease.LeaseClock;
 import org.kvorum.server.lease.LeaseExpiry;
 import org.kvorum.server.lease.LeaseKeeping;
+import org.kvorum.server.lease.PendingRevokes;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.Handover;
 import org.kvorum.server.log.Leadership;
@@ -64,6 +66,7 @@ import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.Proposals;
 import org.kvorum.server.log.ReadIndexes;
 import org.kvorum.server.log.RequestIds;
+import org.kvorum.server.log.Resignation;
 import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.settings.HeapUse;
 import org.kvorum.server.settings.ReleaseVersion;
@@ -106,6 +109,7 @@ final class MemberAssembly {
     volatile boolean takesPart;
 
     final ServerSettings options;
+    final Watchdog watchdog;
     final Loops loops;
     final TakingTurns readTurns;
     final Opening.Opened opened;
@@ -138,12 +142,14 @@ final class MemberAssembly {
     final StorageVersion storageVersion;
     final V2Keys v2Keys;
 
+    private final LeaseClock leaseClock;
     final LeaseExpiry leaseExpiry;
     final LeaseKeeping leaseKeeping;
 
     final Reconfiguration reconfiguration;
     final Promotion promotion;
     final Handover handover;
+    final Resignation resignation;
     final MemberVersions memberVersions;
     final ClusterVersions clusterVersions;
     final Downgrades downgrades;
@@ -163,8 +169,11 @@ final class MemberAssembly {
         this.ticker = environment.ticker();
         this.failure = failure;
         this.options = options;
+        this.watchdog = new Watchdog(environment.newEventLoop("kvorum-watchdog", this::fail), options.stallTimeout());
+        kept.onNewLoop(watchdog::watch);
         var listener = kept.keep(listen());
         this.loops = Loops.of(environment, listener, this::fail);
+        this.leaseClock = new LeaseClock(ticker);
         this.readTurns = new TakingTurns(loops.reads());
         this.opened = new Opening(parts, kept, options, loops.commit(), () -> takesPart, this::damaged).open();
 
@@ -186,7 +195,8 @@ final class MemberAssembly {
         this.databaseImages = new DatabaseImages(loops.state(), state.backend(), state.membership(), parts.databases());
 
         this.ids = new RequestIds(memberId(), environment.clock());
-        this.leadership = new Leadership(ticker, options.electionTimeout(), () -> peers().connectedSince());
+        this.leadership =
+                new Leadership(loops.raft(), ticker, options.electionTimeout(), () -> peers().connectedSince());
         this.proposals = new Proposals<>(
                 ticker, loops.raft(), options.requestTimeout(), leadership::timeoutReason, parts.metrics());
         this.slowDisk = new SlowDisk(LOG, ticker, options.heartbeat(), parts.metrics());
@@ -220,6 +230,7 @@ final class MemberAssembly {
                 ids,
                 consensus::readIndex,
                 applier::appliedIndex,
+                new PendingRevokes(opened.log(), applier::appliedIndex)::appliedUpTo,
                 options.requestTimeout(),
                 parts.metrics());
 
@@ -261,6 +272,13 @@ final class MemberAssembly {
                 ticker,
                 options.electionTimeout(),
                 options.requestTimeout());
+        this.resignation = new Resignation(
+                consensus,
+                () -> 0 < peers().connectedVoters(),
+                loops.raft(),
+                ticker,
+                options.electionTimeout(),
+                options.requestTimeout());
         this.memberVersions = new MemberVersions(memberId(), state.membership(), this::peerClient, maxClusterVersion());
         this.clusterVersions =
                 new ClusterVersions(loops.raft(), state.membership(), this::isLeader, memberVersions, writes::propose);
@@ -297,6 +315,22 @@ final class MemberAssembly {
         return consensus.view().leader() == memberId();
     }
 
+    /** Starts to watch all loops and both disks. */
+    void startWatchdog() {
+        loops.watchBy(watchdog);
+        watchdog.watchDisk("the disk of the log", loops.log(), logWriter::probe);
+        if (options.fsync()) {
+            watchdog.watchDisk("the disk of the database", loops.commit(), () -> environment
+                    .disk()
+                    .syncDirectory(options.memberDirectory()));
+        }
+        watchdog.start(new Watchdog.Duties(
+                () -> consensus.view().commit(),
+                applier::appliedIndex,
+                () -> state.alarms().list(Alarms.CORRUPT).stream().anyMatch(alarm -> alarm.memberId() == memberId()),
+                consensus::setUnfit));
+    }
+
     /** Runs a job that may block or take long. */
     <T> CompletableFuture<T> offload(Callable<T> job) {
         return unanswered.keep(Reads.on(loops.background(), job));
@@ -323,7 +357,7 @@ final class MemberAssembly {
     /** Called on any thread that finds damage in the store. During the start, the exception itself refuses the start. */
     private void damaged(DamagedStoreException damage) {
         if (takesPart) {
-            fail(damage);
+            watchdog.damaged(damage);
         }
     }
 
@@ -331,6 +365,7 @@ final class MemberAssembly {
     void close() {
         Stream.<AutoCloseable>of(
                         () -> proposals.end(ErrorCode.STOPPED),
+                        watchdog::close,
                         joining::stop,
                         logins,
                         state.auth(),
@@ -374,7 +409,7 @@ final class MemberAssembly {
                                 options.minLeaseTtlSeconds(),
                                 options.featureEnabled("LeaseCheckpoint", false),
                                 options.featureEnabled("LeaseCheckpointPersist", true)),
-                        ticker,
+                        leaseClock,
                         environment.random());
         var store = parts.stores().open(backend, lessor, options.store(), loops.background());
         var alarms = new Alarms(backend, parts.metrics());
@@ -476,7 +511,8 @@ final class MemberAssembly {
     private LeaseExpiry newLeaseExpiry() {
         Metrics.Counter expired = parts.metrics()
                 .counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
-        return new LeaseExpiry(loops.apply(), ticker, state.lessor(), writes, options.requestTimeout(), expired::add);
+        return new LeaseExpiry(
+                loops.apply(), ticker, leaseClock, state.lessor(), writes, options.requestTimeout(), expired::add);
     }
 
     private LeaseKeeping newLeaseKeeping() {
@@ -486,7 +522,7 @@ final class MemberAssembly {
                 ticker,
                 state.lessor(),
                 leaseExpiry,
-                reads::linearizable,
+                new LeaseKeeping.Proofs(reads::linearizable, reads::leasesCurrent),
                 options.requestTimeout());
     }
 

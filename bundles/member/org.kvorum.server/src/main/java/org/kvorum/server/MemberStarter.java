@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.env.EventLoop;
@@ -68,7 +69,14 @@ public final class MemberStarter {
 
     private static Started begin(RunningMember member) {
         try {
-            return new Started(member, member.begin(), member::reconfigure, member::close, member::abort);
+            return new Started(
+                    member,
+                    member.begin(),
+                    member::reconfigure,
+                    member::resign,
+                    member::handOver,
+                    member::close,
+                    member::abort);
         } catch (RuntimeException | Error e) {
             member.abort();
             throw e;
@@ -79,8 +87,10 @@ public final class MemberStarter {
      * A member that was started.
      *
      * @param member the member
-     * @param ready completes when the member has joined its cluster and may serve clients
+     * @param ready completes when the member has joined its cluster, or has tried that for five seconds
      * @param reconfigure applies new settings to the running member; settings that are read only at a start have no effect
+     * @param resign transfers the leadership and declines it from then on; completes when another member leads, or none can
+     * @param handOver the same, but blocks
      * @param stop transfers the leadership and stops the member; returns when its files are closed
      * @param abort stops the member like a crash, without a message to the others; returns when its files are closed
      */
@@ -88,6 +98,8 @@ public final class MemberStarter {
             Member member,
             CompletableFuture<Void> ready,
             Consumer<MemberSettings> reconfigure,
+            Supplier<CompletableFuture<Void>> resign,
+            Runnable handOver,
             Runnable stop,
             Runnable abort) {}
 }

@@ -103,6 +103,17 @@ final class PlainMember implements StartedMember {
     }
 
     @Override
+    public void handOver() {
+        MemberStarter.Started leaving;
+        synchronized (lock) {
+            leaving = running;
+        }
+        if (leaving != null) {
+            leaving.handOver().run();
+        }
+    }
+
+    @Override
     public void close() {
         end(MemberStarter.Started::stop);
     }

@@ -140,9 +140,18 @@ final class Reads {
         return isLocal() ? CompletableFuture.completedFuture(null) : member.unanswered.keep(member.readIndexes.read());
     }
 
+    /** Like {@link #linearizable}, but does not wait long for entries that revoke no lease. So a slow applier does not hold up renewals. */
+    CompletableFuture<Void> leasesCurrent() {
+        return member.isOver() || isLocal() ? linearizable() : member.unanswered.keep(member.readIndexes.readLeases());
+    }
+
     private <T> CompletableFuture<T> read(boolean serializable, long keys, Owner owner, Callable<T> job) {
         if (member.isOver()) {
             return stopped();
+        }
+        if (!serializable && member.watchdog.isDamaged()) {
+            // Serializable reads go on, so that an operator can save the keys that are intact.
+            return CompletableFuture.failedFuture(new RequestException(ErrorCode.MEMBER_DAMAGED));
         }
         if (serializable || isLocal()) {
             return run(keys, owner, job);
@@ -150,8 +159,10 @@ final class Reads {
         return member.readIndexes.read().thenCompose(done -> run(keys, owner, job));
     }
 
+    /** Returns whether a linearizable read needs no waiting. Other members acknowledge writes, too, so all that is committed must be applied here. */
     private boolean isLocal() {
-        return member.consensus.view().localReadFloor() <= member.applier.appliedIndex();
+        var view = member.consensus.view();
+        return view.decidesAlone() && view.commit() <= member.applier.appliedIndex();
     }
 
     private <T> CompletableFuture<T> run(long keys, Owner owner, Callable<T> job) {

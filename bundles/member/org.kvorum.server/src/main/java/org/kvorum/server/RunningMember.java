@@ -2,7 +2,6 @@
 package org.kvorum.server;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -24,6 +23,7 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
@@ -53,9 +53,6 @@ public final class RunningMember implements Member, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
 
-    /** How many voters a stopping leader asks to take over. */
-    private static final int HANDOVERS_MAX = 3;
-
     private final MemberAssembly parts;
     private final ServerSettings options;
     private final MemberMetrics metrics;
@@ -75,7 +72,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     // ------------------------------------------------------------ start and stop
 
-    /** Starts the consensus. Completes when clients may be served. */
+    /** Starts the consensus. Completes when the member has joined its cluster, or has tried that for five seconds. */
     CompletableFuture<Void> begin() {
         LOG.atInfo()
                 .addKeyValue("local-member-id", Long.toHexString(memberId()))
@@ -102,6 +99,7 @@ public final class RunningMember implements Member, AutoCloseable {
         parts.peers.connect(parts.opened.remotes());
         parts.takesPart = true;
         parts.consensus.start();
+        parts.startWatchdog();
         parts.joining.hastenElection();
         parts.clusterVersions.start();
         parts.downgrades.endWhenReached(
@@ -145,15 +143,28 @@ public final class RunningMember implements Member, AutoCloseable {
         }
     }
 
-    /** Stops accepting requests, transfers the leadership, writes committed entries to disk, and closes all files. */
+    /** Transfers the leadership, and declines it from now on. Completes when another member leads, or none can. */
+    CompletableFuture<Void> resign() {
+        return parts.isOver() ? CompletableFuture.completedFuture(null) : parts.resignation.run();
+    }
+
+    /** Like {@link #resign}, but blocks. */
+    void handOver() {
+        try {
+            // The limit is for a loop of the consensus that is stalled.
+            resign().get(options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("stopping without a leadership transfer");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Transfers the leadership, stops accepting requests, writes committed entries to disk, and closes all files. */
     @Override
     public void close() {
-        if (parts.closed.compareAndSet(false, true)) {
-            parts.consensus.declineLeadership();
-            metrics.close();
-            handLeadershipOver();
-            parts.close();
-        }
+        handOver();
+        abort();
     }
 
     /** Closes all files like {@link #close}, but does not transfer the leadership: for the other members, it looks like a crash. */
@@ -161,37 +172,6 @@ public final class RunningMember implements Member, AutoCloseable {
         if (parts.closed.compareAndSet(false, true)) {
             metrics.close();
             parts.close();
-        }
-    }
-
-    /**
-     * Transfers the leadership to the voter that has been connected for the longest time. If it does not take over, because it stops as well, tries the others. Waits
-     * for one election timeout at most.
-     */
-    private void handLeadershipOver() {
-        if (!isLeader() || parts.hasFailed()) {
-            return;
-        }
-        long millis = options.electionTimeout().toMillis() / HANDOVERS_MAX;
-        var tried = new HashSet<Long>();
-        var successor = parts.peers.longestReached(tried);
-        while (successor.isPresent() && tried.size() < HANDOVERS_MAX) {
-            tried.add(successor.getAsLong());
-            try {
-                parts.handover.to(successor.getAsLong()).get(millis, TimeUnit.MILLISECONDS);
-                LOG.atInfo()
-                        .addKeyValue("new-leader-member-id", Long.toHexString(leader()))
-                        .log("leadership transfer finished");
-                return;
-            } catch (TimeoutException | ExecutionException e) {
-                successor = parts.peers.longestReached(tried);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
-        if (!tried.isEmpty()) {
-            LOG.warn("leadership transfer failed; the others elect a leader after an election timeout");
         }
     }
 
@@ -236,7 +216,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<String> authenticate(String username, String password) {
-        return parts.unanswered.keep(parts.logins.authenticate(username, password));
+        return parts.writes.admit(() -> parts.logins.authenticate(username, password));
     }
 
     @Override
@@ -263,22 +243,22 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner) {
-        return parts.unanswered.keep(parts.reconfiguration.add(peerUrls, learner));
+        return parts.writes.admit(() -> parts.reconfiguration.add(peerUrls, learner));
     }
 
     @Override
     public CompletableFuture<MemberChange> removeMember(long id) {
-        return parts.unanswered.keep(parts.reconfiguration.remove(id));
+        return parts.writes.admit(() -> parts.reconfiguration.remove(id));
     }
 
     @Override
     public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls) {
-        return parts.unanswered.keep(parts.reconfiguration.update(id, peerUrls));
+        return parts.writes.admit(() -> parts.reconfiguration.update(id, peerUrls));
     }
 
     @Override
     public CompletableFuture<MemberChange> promoteMember(long id, Caller caller) {
-        return parts.unanswered.keep(parts.promotion.promote(id, caller.token()));
+        return parts.writes.admit(() -> parts.promotion.promote(id, caller.token()));
     }
 
     @Override
@@ -288,7 +268,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<String> downgrade(DowngradeAction action, String version) {
-        return parts.unanswered.keep(parts.downgrades.run(action, version).thenApply(clusterVersion -> {
+        return parts.writes.admit(() -> parts.downgrades.run(action, version).thenApply(clusterVersion -> {
             parts.clusterVersions.hasten();
             return clusterVersion;
         }));
@@ -334,6 +314,21 @@ public final class RunningMember implements Member, AutoCloseable {
     @Override
     public long leader() {
         return parts.consensus.view().leader();
+    }
+
+    @Override
+    public CompletableFuture<Void> election() {
+        return parts.leadership.election();
+    }
+
+    @Override
+    public CompletableFuture<Void> joined() {
+        return parts.joining.joined();
+    }
+
+    @Override
+    public Optional<MemberFault> fault() {
+        return parts.watchdog.fault();
     }
 
     @Override

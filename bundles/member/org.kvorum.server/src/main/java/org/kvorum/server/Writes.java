@@ -3,6 +3,8 @@ package org.kvorum.server;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.FailPoint;
@@ -40,14 +42,18 @@ final class Writes implements LeaseExpiry.Log {
     private final MemberAssembly member;
     private final AtomicLong proposedBytes = new AtomicLong();
 
+    /** Once true it stays so: a voter never becomes a learner again. */
+    private volatile boolean voter;
+
     Writes(MemberAssembly member) {
         this.member = member;
     }
 
     /** Proposes a command of a client. Refuses it if the quota is exceeded or the member is overloaded. */
     CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
-        if (member.isOver()) {
-            return refused(ErrorCode.STOPPED);
+        var refusal = refusal();
+        if (refusal != null) {
+            return refused(refusal);
         }
         var flaw = RequestChecks.replicable(command);
         if (flaw != null) {
@@ -68,6 +74,27 @@ final class Writes implements LeaseExpiry.Log {
             return submit(withId, caller);
         }
         return submit(command, caller);
+    }
+
+    /** Starts a change of a client that is not a command, such as one of the membership, unless this member takes no writes. */
+    <T> CompletableFuture<T> admit(Supplier<CompletableFuture<T>> change) {
+        var refusal = refusal();
+        return refusal == null ? member.unanswered.keep(change.get()) : refused(refusal);
+    }
+
+    /** Returns the reason if this member takes no writes of clients, by whichever way they arrive. */
+    private @Nullable ErrorCode refusal() {
+        if (member.isOver()) {
+            return ErrorCode.STOPPED;
+        }
+        if (!voter) {
+            var self = member.state.membership().member(member.memberId());
+            if (self.isPresent() && self.get().learner()) {
+                return ErrorCode.LEARNER_UNSUPPORTED;
+            }
+            voter = self.isPresent();
+        }
+        return member.watchdog.isDamaged() ? ErrorCode.MEMBER_DAMAGED : null;
     }
 
     /**
@@ -101,6 +128,11 @@ final class Writes implements LeaseExpiry.Log {
     @Override
     public void propose(long term, Command command) {
         member.consensus.proposeAsLeader(term, envelope(command));
+    }
+
+    @Override
+    public CompletableFuture<Void> linearizable() {
+        return member.reads.linearizable();
     }
 
     /** Raises the space alarm, which refuses writes on all members. Does not wait for the result. */
@@ -167,7 +199,7 @@ final class Writes implements LeaseExpiry.Log {
         return future;
     }
 
-    private static CompletableFuture<ApplyResult> refused(ErrorCode error) {
+    private static <T> CompletableFuture<T> refused(ErrorCode error) {
         return CompletableFuture.failedFuture(new RequestException(error));
     }
 }

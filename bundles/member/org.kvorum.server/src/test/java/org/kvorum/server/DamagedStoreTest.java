@@ -14,6 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.MemberCheck;
+import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.storage.DamagedStoreException;
 
 /** Damage that appears in the database of a running member. */
@@ -22,24 +25,56 @@ class DamagedStoreTest {
     private Path directory;
 
     @Test
-    void damageThatOnlyABackupMeetsReachesTheMember() throws Exception {
+    void aLoneMemberThatMeetsDamageInABackupFailsItsChecksAndServesOnlySerializableReads() throws Exception {
         try (var cluster =
                 new LocalCluster(directory).with("storage-engine", "bbolt").found("a")) {
-            for (int i = 0; i < 50; i++) {
-                put(cluster.member("a"), "key" + i, "value-" + i + "-" + "x".repeat(1000));
-            }
-            cluster.stop("a");
-            var member = cluster.restart("a");
-            var database = directory.resolve("a/member/snap/db");
-            var content = Files.readString(database, StandardCharsets.ISO_8859_1);
-            try (var file = FileChannel.open(database, StandardOpenOption.WRITE)) {
-                for (int at = content.indexOf("value-25-"); at >= 0; at = content.indexOf("value-25-", at + 1)) {
-                    file.write(ByteBuffer.allocate(4096), at - at % 4096);
-                }
-            }
+            fill(cluster, "a");
+            var member = cluster.member("a");
+            damage("a");
 
             assertThatThrownBy(() -> get(member.snapshot())).hasCauseInstanceOf(DamagedStoreException.class);
-            assertThat(cluster.node("a").ended().get()).isInstanceOf(DamagedStoreException.class);
+
+            assertThat(member.fault()).get().extracting(MemberFault::damaged).isEqualTo(true);
+            assertThat(get(MemberCheck.DATA_CORRUPTION.ask(member))).isPresent();
+            assertThat(get(MemberCheck.SERIALIZABLE_READ.ask(member))).isPresent();
+            assertThatThrownBy(() -> put(member, "k", "v")).hasMessageContaining(ErrorCode.MEMBER_DAMAGED.text());
+            assertThat(LocalCluster.keys(member)).isEqualTo(50);
+        }
+    }
+
+    @Test
+    void aDamagedLeaderHandsOver() throws Exception {
+        try (var cluster =
+                new LocalCluster(directory).with("storage-engine", "bbolt").found("a", "b", "c")) {
+            fill(cluster, "a");
+            var member = cluster.member("a");
+            get(cluster.leader().moveLeader(member.memberId()));
+            damage("a");
+
+            assertThatThrownBy(() -> get(member.snapshot())).hasCauseInstanceOf(DamagedStoreException.class);
+
+            LocalCluster.await(() -> member.leader() != 0 && !member.isLeader());
+            put(cluster.leader(), "k", "v");
+        }
+    }
+
+    /** Writes keys, and restarts the member, so that they are in its file. */
+    private static void fill(LocalCluster cluster, String name) throws Exception {
+        for (int i = 0; i < 50; i++) {
+            put(cluster.member(name), "key" + i, "value-" + i + "-" + "x".repeat(1000));
+        }
+        cluster.stop(name);
+        cluster.restart(name);
+    }
+
+    /** Overwrites a leaf with zeros. */
+    private void damage(String name) throws Exception {
+        var database = directory.resolve(name).resolve("member/snap/db");
+        var content = Files.readString(database, StandardCharsets.ISO_8859_1);
+        try (var file = FileChannel.open(database, StandardOpenOption.WRITE)) {
+            for (int at = content.indexOf("value-25-"); at >= 0; at = content.indexOf("value-25-", at + 1)) {
+                file.write(ByteBuffer.allocate(4096), at - at % 4096);
+            }
         }
     }
 }

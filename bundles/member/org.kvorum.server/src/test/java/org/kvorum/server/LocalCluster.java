@@ -95,7 +95,11 @@ public final class LocalCluster implements AutoCloseable {
 
     /** A running member. */
     public record Node(
-            Member member, CompletableFuture<Void> ready, CompletableFuture<Throwable> ended, Runnable stop) {}
+            Member member,
+            CompletableFuture<Void> ready,
+            CompletableFuture<Throwable> ended,
+            Runnable handOver,
+            Runnable stop) {}
 
     public LocalCluster(Path directory) {
         this.directory = directory;
@@ -128,7 +132,7 @@ public final class LocalCluster implements AutoCloseable {
             start(name, "new");
         }
         for (var name : names) {
-            node(name).ready().get();
+            member(name).joined().get();
         }
         return this;
     }
@@ -294,7 +298,7 @@ public final class LocalCluster implements AutoCloseable {
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
         var ended = new CompletableFuture<Throwable>();
         var started = MemberStarter.start(parts, config(name, state), ended::complete);
-        nodes.put(name, new Node(started.member(), started.ready(), ended, started.stop()));
+        nodes.put(name, new Node(started.member(), started.ready(), ended, started.handOver(), started.stop()));
     }
 
     @Override

@@ -75,6 +75,7 @@ class SnapshotTransferTest {
             assertThat(learner.members()).hasSize(2);
             assertThat(keys(learner)).isEqualTo(300);
             LocalCluster.promote(cluster.leader(), learner.memberId());
+            get(learner.linearizableRead());
             put(learner, "own", "v");
             awaitSame(cluster);
         }

@@ -150,6 +150,39 @@ final class StoppingTest {
                 () -> member.promoteMember(7, Caller.process()));
     }
 
+    /** The election timeout is too long for any other way to a new leader. */
+    @Test
+    void aLeaderHandsOverBeforeItStopsServingAndTheTermGrowsByOne() throws Exception {
+        try (var cluster =
+                new LocalCluster(directory).with("election-timeout", "30000").found("a", "b", "c")) {
+            var leader = cluster.leader();
+            long term = leader.term();
+            var name = Stream.of("a", "b", "c")
+                    .filter(each -> cluster.member(each).isLeader())
+                    .findFirst();
+
+            cluster.node(name.orElseThrow()).handOver().run();
+
+            assertThat(leader.leader()).isNotIn(0L, leader.memberId());
+            assertThat(leader.term()).isEqualTo(term + 1);
+            LocalCluster.put(leader, "still", "served");
+        }
+    }
+
+    @Test
+    void aFounderHasJoinedOnlyWhenItHasAMajority() throws Exception {
+        try (var cluster = new LocalCluster(directory)) {
+            var first = cluster.foundWithout("b", "a");
+            cluster.node("a").ready().get();
+            assertThat(first.joined()).isNotDone();
+
+            cluster.begin("b", "new");
+
+            first.joined().get();
+            assertThat(first.status().clusterVersion()).isNotEmpty();
+        }
+    }
+
     /** With an election timeout of half a minute, a leader that waited for a stopping member would stop only after that. */
     @Test
     void theLeadershipIsNotHandedToAMemberThatStopsToo() throws Exception {

@@ -419,8 +419,8 @@ public final class BufferedBackend implements Backend {
 
     /** Stops the backend after a failed write: the buffered data cannot be made durable any more. */
     private StorageException fail(Throwable cause, String origin) {
-        var advice =
-                origin.isEmpty() ? "" : "; if it fails there again, docs/operations.md explains how to skip an entry";
+        // Never advise to skip entries here: they are not the cause of a disk error, and the members would differ.
+        var advice = "; check the free space and the state of the disk, then start the member again";
         var failure = cause instanceof DamagedStoreException finding
                 ? finding
                 : new StorageException(

@@ -105,7 +105,10 @@ final class NettyTransport implements Transport, Directory {
 
     private void add(long id, List<PeerUrl> urls, boolean remote) {
         var known = peers.get(id);
-        if (closed || id == local.options().localId() || (known != null && (remote || !known.isRemote()))) {
+        if (closed
+                || id == local.options().localId()
+                || local.handler().isRemoved(id)
+                || (known != null && (remote || !known.isRemote()))) {
             return;
         }
         if (known != null) {

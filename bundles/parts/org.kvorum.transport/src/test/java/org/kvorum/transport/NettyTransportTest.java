@@ -413,6 +413,8 @@ final class NettyTransportTest {
                 b.heartbeat(a, 1);
                 return b.toldRemoved.get() > 0;
             });
+            // B introduces itself with each request, and a late task may add it, too.
+            a.transport.addRemote(b.id, List.of(b.url()));
             a.forget();
             a.heartbeat(b, 1);
             Await.until("A knows nobody", () -> a.failures.contains(SendFailure.UNKNOWN_PEER));

@@ -34,11 +34,11 @@ public interface CallGate {
     Caller identify(RpcContext context, String commonName);
 
     /**
-     * Returns a future that completes when this member has applied the login of the call's token, as far as it is one; {@code null} if there is nothing to wait for.
-     * The client may have logged in on another member just now.
+     * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the member has joined its cluster, through an
+     * election if it requires a leader, and for the login of its token, which may have happened on another member just now.
      */
     @Nullable
-    CompletableFuture<Void> login(RpcContext context);
+    CompletableFuture<Void> turn(MountedMethod method, RpcContext context);
 
     /** Records a call that has ended; see {@link org.kvorum.rpc.audit.AuditLog#record}. */
     void ended(

@@ -119,6 +119,7 @@ public final class Errors {
                     TIMEOUT_LEADER_FAILURE,
                     TIMEOUT_CONNECTION_LOST,
                     TIMEOUT_WAIT_APPLIED,
+                    MEMBER_DAMAGED,
                     UNHEALTHY -> UNAVAILABLE;
             case REQUEST_CANCELED -> CANCELED;
             case DEADLINE_EXCEEDED -> DEADLINE_EXCEEDED;

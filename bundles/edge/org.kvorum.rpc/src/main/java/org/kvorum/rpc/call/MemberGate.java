@@ -2,7 +2,9 @@
 package org.kvorum.rpc.call;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,11 @@ import org.kvorum.rpc.limits.Accounts;
 
 /** Accepts or refuses calls like etcd's interceptors. Ends streams that require a leader when there has been none for a while. */
 public final class MemberGate implements CallGate, AutoCloseable {
-    private static final int LEADERLESS_CHECKS = 3;
+    /** After an election has failed, streams end at the second check. That is three to four election timeouts after the leader was lost, as in etcd. */
+    private static final int LEADERLESS_CHECKS = 2;
+
+    /** The only method that is served before the member has joined: it tells an operator why the others wait. */
+    private static final String STATUS = "etcdserverpb.Maintenance/Status";
 
     /** Clients can send any version, and its series in the metrics stays. Further versions share one. */
     private static final int VERSIONS_MAX = 100;
@@ -49,8 +55,14 @@ public final class MemberGate implements CallGate, AutoCloseable {
     private final @Nullable AuditLog audit;
     private int leaderlessChecks;
 
-    /** Once true it stays so: a cluster version is never lost, and a voter never becomes a learner again. */
-    private volatile boolean votingAndCapable;
+    /** Completes when the member has joined its cluster. */
+    private final CompletableFuture<Void> joined;
+
+    /** The calls that wait for {@link #joined}. That may take days, so a call is removed when its client leaves. */
+    private final Set<Runnable> tooEarly = ConcurrentHashMap.newKeySet();
+
+    /** Once true it stays so: a voter never becomes a learner again. */
+    private volatile boolean joinedAsVoter;
 
     /**
      * Creates the gate. The caller closes the loop and the log.
@@ -75,6 +87,8 @@ public final class MemberGate implements CallGate, AutoCloseable {
                 "The total number of client requests per client version.",
                 "client_api_version",
                 "type");
+        this.joined = member.joined();
+        var unused = joined.thenRunAsync(this::releaseEarlyCalls, loop);
         loop.execute(this::watchLeader);
     }
 
@@ -112,7 +126,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private @Nullable RpcException refusal(MountedMethod method, RpcContext context, Bytes request) {
-        if (!votingAndCapable) {
+        if (!joinedAsVoter) {
             var refusal = early(method.fullName(), request);
             if (refusal != null) {
                 return refusal;
@@ -124,7 +138,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
 
     @Override
     public @Nullable RpcException streamRefusal(MountedMethod method, RpcContext context) {
-        if (!votingAndCapable) {
+        if (!joinedAsVoter) {
             var refusal = early(method.fullName(), Bytes.EMPTY);
             if (refusal != null) {
                 return refusal;
@@ -156,7 +170,39 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     @Override
-    public @Nullable CompletableFuture<Void> login(RpcContext context) {
+    public @Nullable CompletableFuture<Void> turn(MountedMethod method, RpcContext context) {
+        if (!joined.isDone()) {
+            return method.fullName().equals(STATUS) ? null : thenLogin(afterJoining(context), context);
+        }
+        if (member.leader() == 0 && wantsLeader(context)) {
+            return thenLogin(member.election(), context);
+        }
+        return login(context);
+    }
+
+    private CompletableFuture<Void> afterJoining(RpcContext context) {
+        var turn = new CompletableFuture<Void>();
+        Runnable release = () -> turn.complete(null);
+        tooEarly.add(release);
+        context.onCancel(() -> tooEarly.remove(release));
+        if (joined.isDone()) {
+            releaseEarlyCalls();
+        }
+        return turn;
+    }
+
+    private void releaseEarlyCalls() {
+        for (var release : List.copyOf(tooEarly)) {
+            tooEarly.remove(release);
+            release.run();
+        }
+    }
+
+    private CompletableFuture<Void> thenLogin(CompletableFuture<Void> first, RpcContext context) {
+        return first.thenCompose(done -> Objects.requireNonNullElse(login(context), first));
+    }
+
+    private @Nullable CompletableFuture<Void> login(RpcContext context) {
         var auth = member.auth();
         if (!auth.isEnabled()) {
             return null;
@@ -210,6 +256,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
 
     @Override
     public void close() {
+        releaseEarlyCalls();
         loop.execute(() -> {
             if (monitor[0] != null) {
                 monitor[0].cancel();
@@ -218,20 +265,20 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private @Nullable RpcException early(String method, Bytes request) {
-        var status = member.status();
-        if (status.clusterVersion().isEmpty()) {
-            return Errors.of(ErrorCode.NOT_CAPABLE);
+        if (!joined.isDone()) {
+            // Other calls get here only because the gate is closed.
+            return method.equals(STATUS) ? null : Errors.of(ErrorCode.STOPPED);
         }
-        if (status.learner()) {
+        if (member.status().learner()) {
             return servedByLearners(method, request) ? null : Errors.of(ErrorCode.LEARNER_UNSUPPORTED);
         }
-        votingAndCapable = true;
+        joinedAsVoter = true;
         return null;
     }
 
     private static boolean servedByLearners(String method, Bytes request) {
         return switch (method) {
-            case "etcdserverpb.Maintenance/Status", "etcdserverpb.Maintenance/Snapshot" -> true;
+            case STATUS, "etcdserverpb.Maintenance/Snapshot" -> true;
             case "etcdserverpb.KV/Range" -> RangeRequest.decode(request).serializable();
             default -> false;
         };
@@ -259,7 +306,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private void watchLeader() {
-        leaderlessChecks = member.leader() == 0 ? leaderlessChecks + 1 : 0;
+        leaderlessChecks = member.leader() == 0 && member.election().isDone() ? leaderlessChecks + 1 : 0;
         if (leaderlessChecks >= LEADERLESS_CHECKS) {
             leaderlessChecks = 0;
             for (var stream : leaderStreams) {

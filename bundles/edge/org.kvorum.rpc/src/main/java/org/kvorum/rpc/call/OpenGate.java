@@ -36,7 +36,7 @@ public final class OpenGate implements CallGate {
     }
 
     @Override
-    public @Nullable CompletableFuture<Void> login(RpcContext context) {
+    public @Nullable CompletableFuture<Void> turn(MountedMethod method, RpcContext context) {
         return null;
     }
 

@@ -46,17 +46,17 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
     void open(StreamHandler handler) {
         mounted.metrics().started();
         call.readyBytes(READY_BYTES);
-        var login = methods.gate().login(this);
-        if (login == null) {
+        var turn = methods.gate().turn(mounted, this);
+        if (turn == null) {
             openNow(handler);
         } else {
-            var unused = login.whenComplete((applied, failure) -> openNow(handler));
+            var unused = turn.whenComplete((done, failure) -> openNow(handler));
         }
     }
 
     private void openNow(StreamHandler handler) {
         if (isOver()) {
-            // The client has left while the stream was waiting for its login.
+            // The client has left while the stream was waiting for its turn.
             return;
         }
         RpcException refusal;

@@ -70,11 +70,11 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
             fail(noRequest());
             return;
         }
-        var login = methods.gate().login(this);
-        if (login == null) {
+        var turn = methods.gate().turn(mounted, this);
+        if (turn == null) {
             handle(message);
         } else {
-            var unused = login.whenComplete((applied, failure) -> handle(message));
+            var unused = turn.whenComplete((done, failure) -> handle(message));
         }
     }
 

@@ -100,14 +100,14 @@ final class Gateway {
                 var request = messages.encode(descriptor.getInputType(), json.toStringUtf8());
                 mounted.metrics().received(request.length());
                 reply.begin(request);
-                var login = gate.login(context);
+                var turn = gate.turn(mounted, context);
                 if (request.length() > requestBytesMax) {
                     reply.fail(tooLarge(request.length(), requestBytesMax));
-                } else if (login == null) {
+                } else if (turn == null) {
                     gate.handle(mounted, method, context, request, reply);
                 } else {
-                    var unused = login.whenComplete(
-                            (applied, failure) -> gate.handle(mounted, method, context, request, reply));
+                    var unused =
+                            turn.whenComplete((done, failure) -> gate.handle(mounted, method, context, request, reply));
                 }
             } catch (InvalidProtocolBufferException e) {
                 reply.fail(new RpcException(

@@ -63,11 +63,11 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
     void open() {
         mounted.metrics().started();
         context.startDeadline(() -> abort(new RpcException(Errors.DEADLINE_EXCEEDED, "context deadline exceeded")));
-        var login = gate.login(context);
-        if (login == null) {
+        var turn = gate.turn(mounted, context);
+        if (turn == null) {
             openNow();
         } else {
-            var unused = login.whenComplete((applied, failure) -> exchange.later(Duration.ZERO, () -> {
+            var unused = turn.whenComplete((done, failure) -> exchange.later(Duration.ZERO, () -> {
                 openNow();
                 catchUp();
             }));
@@ -86,7 +86,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
 
     private void openNow() {
         if (isOver()) {
-            // The client has left while the stream was waiting for its login.
+            // The client has left while the stream was waiting for its turn.
             return;
         }
         try {

@@ -52,6 +52,7 @@ public final class HttpEndpoints {
      * @param usersFromCertificates whether the certificates of clients name users
      * @param pages the pages of other bundles
      * @param profiling makes the profiles of this process; null if clients may not read them
+     * @param scrapes makes the metrics page
      * @param clock the time that answers show
      * @param memory the memory for requests
      */
@@ -64,6 +65,7 @@ public final class HttpEndpoints {
             PageMounts pages,
             boolean usersFromCertificates,
             @Nullable EventLoop profiling,
+            EventLoop scrapes,
             InstantSource clock,
             ClientMemory memory) {}
 
@@ -77,7 +79,7 @@ public final class HttpEndpoints {
             LongAnswers longAnswers,
             Options options) {
         this.health = new HealthChecks(member, metrics);
-        this.pages = new Pages(member, options.version(), exposition, metrics);
+        this.pages = new Pages(member, options.version(), exposition, metrics, options.scrapes());
         this.profiles = options.profiling() == null ? null : new Profiles(options.profiling());
         this.contributed = options.pages();
         this.rules = new AccessRules(options.cors(), options.hostWhitelist());

@@ -4,6 +4,8 @@ package org.kvorum.rpc.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.telemetry.Exposition;
@@ -20,13 +22,15 @@ final class Pages {
     private final String version;
     private final Exposition exposition;
     private final Metrics metrics;
+    private final Executor loop;
     private final Metrics.Counter scrapes;
     private final Compression compression = new Compression();
     private final AtomicInteger scrapesInFlight = new AtomicInteger();
     private String shownVersion = "";
 
-    Pages(Member member, String version, Exposition exposition, Metrics metrics) {
+    Pages(Member member, String version, Exposition exposition, Metrics metrics, Executor loop) {
         this.member = member;
+        this.loop = loop;
         this.version = version;
         this.exposition = exposition;
         this.metrics = metrics;
@@ -69,10 +73,14 @@ final class Pages {
         scrapesInFlight.incrementAndGet();
         var accept = exchange.headers().get(HttpHeaderNames.ACCEPT);
         boolean gzip = compression.gzip(exchange.headers().get(HttpHeaderNames.ACCEPT_ENCODING, ""));
-        var unused = member.offload(() -> {
-                    var page = exposition.page(accept);
-                    return gzip ? new Exposition.Page(page.contentType(), Compression.compress(page.body())) : page;
-                })
+        var unused = CompletableFuture.supplyAsync(
+                        () -> {
+                            var page = exposition.page(accept);
+                            return gzip
+                                    ? new Exposition.Page(page.contentType(), Compression.compress(page.body()))
+                                    : page;
+                        },
+                        loop)
                 .whenComplete((page, failure) -> {
                     scrapesInFlight.decrementAndGet();
                     if (failure != null) {
@@ -106,7 +114,7 @@ final class Pages {
 
     /** Answers with the variables of Go's expvar package, as far as they are meaningful here. */
     void variables(HttpExchange exchange) {
-        var unused = member.offload(this::fileLimit)
+        var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
                 .exceptionally(failure -> "0")
                 .thenAccept(limit -> variables(exchange, limit));
     }

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.kvorum.api.auth.Access;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -15,10 +18,27 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.rpc.call.Errors;
 
-/** {@code grpc.health.v1.Health}. Knows only the server as a whole, which has the empty name and is always serving. */
+/** {@code grpc.health.v1.Health}. Knows only the server as a whole, which has the empty name. */
 public final class HealthService implements RpcService {
     private static final int SERVING = 1;
+    private static final int NOT_SERVING = 2;
     private static final int SERVICE_UNKNOWN = 3;
+
+    /** How often a watch looks for a new status. */
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    private final BooleanSupplier healthy;
+    private final EventLoop loop;
+
+    /** Creates the service. The loop runs the watches. */
+    public HealthService(BooleanSupplier healthy, EventLoop loop) {
+        this.healthy = healthy;
+        this.loop = loop;
+    }
+
+    private int current() {
+        return healthy.getAsBoolean() ? SERVING : NOT_SERVING;
+    }
 
     @Override
     public String name() {
@@ -28,24 +48,24 @@ public final class HealthService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("Check", Access.EVERYBODY, HealthService::check),
-                new RpcMethod.Unary("List", Access.EVERYBODY, HealthService::list),
+                new RpcMethod.Unary("Check", Access.EVERYBODY, this::check),
+                new RpcMethod.Unary("List", Access.EVERYBODY, this::list),
                 new RpcMethod.ServerStreaming("Watch", Access.EVERYBODY, (context, responses) -> new Watch(responses)));
     }
 
-    private static void check(RpcContext context, Bytes message, UnaryReply reply) {
+    private void check(RpcContext context, Bytes message, UnaryReply reply) {
         if (service(message).isEmpty()) {
-            reply.send(status(SERVING));
+            reply.send(status(current()));
         } else {
             reply.fail(new RpcException(Errors.NOT_FOUND, "unknown service"));
         }
     }
 
     /** Answers with the statuses of all services by name. The server as a whole is the only one. */
-    private static void list(RpcContext context, Bytes message, UnaryReply reply) {
+    private void list(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         reply.send(new WireWriter(16)
-                .message(1, entry -> entry.bytesPresent(1, Bytes.EMPTY).bytesPresent(2, status(SERVING)))
+                .message(1, entry -> entry.bytesPresent(1, Bytes.EMPTY).bytesPresent(2, status(current())))
                 .toBytes());
     }
 
@@ -57,14 +77,35 @@ public final class HealthService implements RpcService {
         return WireReader.findText(1, message);
     }
 
-    /** Sends the status once and stays open, because the status does not change while the server runs. */
-    private record Watch(ResponseStream responses) implements RequestStream {
+    /** Sends the status, and then each change of it. */
+    private final class Watch implements RequestStream {
+        private final ResponseStream responses;
+        private volatile boolean cancelled;
+
+        Watch(ResponseStream responses) {
+            this.responses = responses;
+        }
+
         @Override
         public void next(Bytes request) {
             try {
-                responses.send(status(service(request).isEmpty() ? SERVING : SERVICE_UNKNOWN));
+                if (service(request).isEmpty()) {
+                    follow(SERVICE_UNKNOWN);
+                } else {
+                    responses.send(status(SERVICE_UNKNOWN));
+                }
             } catch (RuntimeException e) {
                 responses.fail(Errors.of(e));
+            }
+        }
+
+        private void follow(int sent) {
+            int now = current();
+            if (now != sent) {
+                responses.send(status(now));
+            }
+            if (!cancelled) {
+                loop.schedule(INTERVAL, () -> follow(now));
             }
         }
 
@@ -72,6 +113,8 @@ public final class HealthService implements RpcService {
         public void halfClosed() {}
 
         @Override
-        public void cancelled() {}
+        public void cancelled() {
+            cancelled = true;
+        }
     }
 }

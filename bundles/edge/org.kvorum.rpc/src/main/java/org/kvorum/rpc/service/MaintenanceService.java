@@ -126,6 +126,7 @@ public final class MaintenanceService implements RpcService {
         if (status.leader() == 0) {
             out.string(8, Errors.of(ErrorCode.NO_LEADER).text());
         }
+        member.fault().ifPresent(fault -> out.string(8, fault.reason()));
         for (var alarm : status.alarms()) {
             out.string(8, "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
         }

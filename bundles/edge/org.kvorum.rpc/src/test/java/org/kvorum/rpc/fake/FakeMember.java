@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
@@ -30,6 +31,7 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RequestException;
@@ -74,7 +76,11 @@ public final class FakeMember implements Member {
     private long revision = 1;
     private volatile long leader = ID;
     private volatile boolean learner;
-    private volatile String clusterVersion = "3.7.0";
+    private final String clusterVersion = "3.7.0";
+    private volatile CompletableFuture<Void> joined = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Void> election = joined;
+    private volatile @Nullable MemberFault fault;
+    private volatile Executor offloading = joined.defaultExecutor();
     private @Nullable CompletableFuture<Long> nextRenewal;
     private volatile @Nullable ErrorCode failure;
     private @Nullable Command lastProposed;
@@ -104,9 +110,42 @@ public final class FakeMember implements Member {
         learner = true;
     }
 
-    /** Removes the cluster version. */
-    public void forgetVersion() {
-        clusterVersion = "";
+    /** Lets the member wait for its cluster until the result is completed. Call this before the edge is opened. */
+    public CompletableFuture<Void> joinLater() {
+        joined = new CompletableFuture<>();
+        return joined;
+    }
+
+    /** Loses the leader; the election lasts until the result is completed. */
+    public CompletableFuture<Void> beginElection() {
+        election = new CompletableFuture<>();
+        leader = 0;
+        return election;
+    }
+
+    /** Sets the fault, {@code null} for none. */
+    public void suffer(@Nullable MemberFault next) {
+        fault = next;
+    }
+
+    @Override
+    public CompletableFuture<Void> joined() {
+        return joined;
+    }
+
+    @Override
+    public CompletableFuture<Void> election() {
+        return election;
+    }
+
+    @Override
+    public Optional<MemberFault> fault() {
+        return Optional.ofNullable(fault);
+    }
+
+    /** Lets offloaded jobs wait forever, as behind a long backup. */
+    public void blockOffloading() {
+        offloading = job -> {};
     }
 
     /** Returns the hub. */
@@ -284,13 +323,15 @@ public final class FakeMember implements Member {
 
     @Override
     public <T> CompletableFuture<T> offload(Callable<T> job) {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return job.call();
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return job.call();
+                    } catch (Exception e) {
+                        throw new IllegalStateException(e);
+                    }
+                },
+                offloading);
     }
 
     private synchronized long revision() {

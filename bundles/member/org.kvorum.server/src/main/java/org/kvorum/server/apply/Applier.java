@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,7 +165,8 @@ public final class Applier {
                     publish();
                 }
             }
-            if (engineIsBehind()) {
+            // Under constant load, the other tasks of the loop must get their turn, too.
+            if (BATCH_MAX <= count || engineIsBehind()) {
                 schedule();
                 break;
             }
@@ -234,13 +236,13 @@ public final class Applier {
             if (span != null) {
                 span.end("");
             }
-        } catch (StorageException | StartException e) {
+        } catch (StorageException | StartException | UncheckedIOException e) {
             // Pass these on: the contents of the entry are valid.
             throw e;
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "the log entry at index " + entry.index() + " cannot be applied (" + e
-                            + "); docs/operations.md explains what to do if this stops every member",
+                            + "); if every member stops at this entry, see docs/operations.md; otherwise replace this member",
                     e);
         }
     }

@@ -39,7 +39,7 @@ public final class Joining {
     private final Supplier<? extends CompletableFuture<?>> publication;
     private final EventLoop loop;
     private final Ticker ticker;
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private volatile boolean stopped;
 
     /**
@@ -86,15 +86,25 @@ public final class Joining {
         }
     }
 
-    /** Publishes the name and the client URLs of this member to the cluster, with retries. Completes when clients may be served. */
+    /**
+     * Publishes the name and the client URLs of this member to the cluster, with retries. Completes when that is done, or after five seconds, so that operators and
+     * their probes reach a member that cannot join.
+     */
     public CompletableFuture<Void> publish() {
         tryToPublish();
+        var reachable = joined();
         loop.schedule(ServerSettings.CLUSTER_READY_TIMEOUT, () -> {
-            if (ready.complete(null)) {
-                LOG.warn("timed out waiting for the ready signal; serving clients although the cluster is not ready");
+            if (reachable.complete(null)) {
+                LOG.warn(
+                        "waiting for a majority of the members; client requests wait until this member has joined the cluster");
             }
         });
-        return ready;
+        return reachable;
+    }
+
+    /** See {@link org.kvorum.api.member.Member#joined}. */
+    public CompletableFuture<Void> joined() {
+        return joined.copy();
     }
 
     private void tryToPublish() {
@@ -116,7 +126,7 @@ public final class Joining {
     /** Waits until the leader has set a cluster version, because clients need one. */
     private void awaitVersion() {
         if (!membership.clusterVersion().isEmpty()) {
-            ready.complete(null);
+            joined.complete(null);
         } else if (!stopped) {
             loop.schedule(VERSION_INTERVAL, this::awaitVersion);
         }

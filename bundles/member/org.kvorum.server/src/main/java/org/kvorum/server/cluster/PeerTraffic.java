@@ -94,7 +94,7 @@ public final class PeerTraffic implements PeerHandler {
 
     @Override
     public void disconnected(long id) {
-        consensus.suspectLeader(id);
+        consensus.suspect(id);
     }
 
     @Override

@@ -2,10 +2,8 @@
 package org.kvorum.server.cluster;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -168,7 +166,7 @@ public final class Peers {
 
     /** Returns whether this member and the connected ones are a majority of the voters. */
     boolean isQuorumReached() {
-        return voters().count() / 2 <= transport.activePeers();
+        return voters().count() / 2 <= connectedVoters();
     }
 
     /** Returns the time since when this member is connected to its leader, or, if it is the leader, to a quorum; {@link Long#MAX_VALUE} if it is not. */
@@ -192,18 +190,10 @@ public final class Peers {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /**
-     * Returns the other voter that has been connected for the longest time.
-     *
-     * @param excluded members that are not considered
-     */
-    public OptionalLong longestReached(Set<Long> excluded) {
-        return voters().filter(member -> member.id() != memberId && !excluded.contains(member.id()))
-                .filter(member -> transport.activeSinceNanos(member.id()).isPresent())
-                .min(Comparator.comparingLong(
-                        member -> transport.activeSinceNanos(member.id()).orElse(Long.MAX_VALUE)))
-                .map(member -> OptionalLong.of(member.id()))
-                .orElse(OptionalLong.empty());
+    /** Returns the number of other voters that are connected. */
+    public long connectedVoters() {
+        return voters().filter(member -> transport.activeSinceNanos(member.id()).isPresent())
+                .count();
     }
 
     private Stream<MemberInfo> voters() {

@@ -65,8 +65,8 @@ public final class QuorumGuard {
 
     /** Returns the reason if the member must not be removed now, or empty. */
     Optional<ErrorCode> againstRemoval(long id) {
-        boolean learner = membership.member(id).map(MemberInfo::learner).orElse(false);
-        if (!strict || learner) {
+        // Only the removal of a voter changes the quorum. An unknown id is refused when the change is applied.
+        if (!strict || membership.member(id).map(MemberInfo::learner).orElse(true)) {
             return Optional.empty();
         }
         var voters = voters();

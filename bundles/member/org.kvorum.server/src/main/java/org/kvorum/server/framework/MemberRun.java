@@ -101,6 +101,17 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         return config.get(Setting.NAME);
     }
 
+    /** Transfers the leadership, because the process is about to end. Blocks. */
+    void handOver() {
+        MemberStarter.Started running;
+        synchronized (lock) {
+            running = started;
+        }
+        if (running != null) {
+            running.handOver().run();
+        }
+    }
+
     /** Applies new settings to the running member. */
     void reconfigure(MemberSettings next) {
         synchronized (lock) {
@@ -298,6 +309,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             }
             if (searching != null) {
                 searching.close();
+            }
+            if (running != null) {
+                // First, because closing the client ports takes time.
+                running.handOver().run();
             }
             if (registered != null) {
                 registered.unregister();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
+import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStoreFactory;
@@ -16,7 +17,9 @@ import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.server.PartFactories;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -38,6 +41,7 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     private final PartFactories parts;
     private final ServiceTracker<MemberDefinition, MemberRun> settings;
     private volatile @Nullable IntConsumer exit;
+    private @Nullable ServiceRegistration<Runnable> beforeExit;
 
     /** Creates the component. The framework binds the optional references next, and then calls {@link #begin}. */
     @Activate
@@ -60,12 +64,19 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
 
     @Activate
     void begin() {
+        // The launcher runs this before it stops any bundle.
+        Runnable handOver = () -> settings.getTracked().values().forEach(MemberRun::handOver);
+        beforeExit = context.registerService(
+                Runnable.class, handOver, FrameworkUtil.asDictionary(Map.of("kvorum.before.exit", "true")));
         settings.open();
     }
 
     /** Stops all members. */
     @Deactivate
     void end() {
+        if (beforeExit != null) {
+            beforeExit.unregister();
+        }
         settings.close();
     }
 

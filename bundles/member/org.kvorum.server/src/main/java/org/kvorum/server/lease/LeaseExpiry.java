@@ -15,19 +15,23 @@ import org.kvorum.command.LeaseCheckpoint;
 import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 
-/** Revokes expired leases through the log, and renews leases. Runs on a loop. Only the lessor of the leader reports expired leases. */
+/** Revokes expired leases through the log, renews leases, and keeps the {@link LeaseClock} running. Runs on a loop. Only the lessor of the leader reports expired leases. */
 public final class LeaseExpiry {
-    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration RENEWAL_RETRY = Duration.ofMillis(50);
-    private static final int EXPIRED_MAX = 500;
-    private static final int CHECKPOINTS_MAX = 1000;
+    private static final int EXPIRED_MAX = 250;
+    private static final int CHECKPOINTS_MAX = 500;
 
     private final EventLoop loop;
     private final Ticker ticker;
+    private final LeaseClock clock;
     private final Lessor lessor;
     private final Log log;
     private final Duration requestTimeout;
     private final Consumer<Integer> expired;
+
+    /** Whether a linearizable read is running for the clock. */
+    private volatile boolean proving;
 
     /** Proposes commands of the leader itself, without a client request. */
     public interface Log {
@@ -39,18 +43,29 @@ public final class LeaseExpiry {
          * which may have renewed the lease.
          */
         void propose(long term, Command command);
+
+        /** Completes when all entries that were committed at the time of the call are applied here. */
+        CompletableFuture<Void> linearizable();
     }
 
     /**
      * Creates the task.
      *
+     * @param clock the clock of the lessor
      * @param log proposes revokes and checkpoints
      * @param expired called with the number of expired leases
      */
     public LeaseExpiry(
-            EventLoop loop, Ticker ticker, Lessor lessor, Log log, Duration requestTimeout, Consumer<Integer> expired) {
+            EventLoop loop,
+            Ticker ticker,
+            LeaseClock clock,
+            Lessor lessor,
+            Log log,
+            Duration requestTimeout,
+            Consumer<Integer> expired) {
         this.loop = loop;
         this.ticker = ticker;
+        this.clock = clock;
         this.lessor = lessor;
         this.log = log;
         this.requestTimeout = requestTimeout;
@@ -63,6 +78,7 @@ public final class LeaseExpiry {
 
     private void run() {
         long term = log.term();
+        advanceClock();
         if (lessor.isPrimary()) {
             var ended = lessor.takeExpired(EXPIRED_MAX, requestTimeout);
             ended.forEach(id -> log.propose(term, new LeaseRevokeRequest(id)));
@@ -75,6 +91,25 @@ public final class LeaseExpiry {
             }
         }
         loop.schedule(INTERVAL, this::run);
+    }
+
+    /** A linearizable read proves that this member can work: it needs the loop of the consensus, a majority, and the applier. */
+    private void advanceClock() {
+        if (proving) {
+            return;
+        }
+        long begun = clock.nanos();
+        if (!lessor.isPrimary() || lessor.size() == 0) {
+            clock.worked(begun);
+            return;
+        }
+        proving = true;
+        var unused = log.linearizable().whenComplete((done, failure) -> {
+            if (failure == null) {
+                clock.worked(begun);
+            }
+            proving = false;
+        });
     }
 
     /** Renews a lease; completes with its new TTL, 0 if there is none. Any thread. */

@@ -34,7 +34,7 @@ public final class LeaseKeeping {
     private final Ticker ticker;
     private final Lessor lessor;
     private final LeaseExpiry expiry;
-    private final Supplier<CompletableFuture<Void>> proveLeadership;
+    private final Proofs proofs;
     private final Duration requestTimeout;
 
     /**
@@ -48,11 +48,18 @@ public final class LeaseKeeping {
     public record Cluster(long memberId, LongSupplier leader, Membership membership, Supplier<PeerClient> client) {}
 
     /**
+     * The proofs that this member was the leader at the time of the call.
+     *
+     * @param allApplied completes when it has also applied everything that was committed then
+     * @param revokesApplied completes when it has applied at least the revokes that were committed then
+     */
+    public record Proofs(
+            Supplier<CompletableFuture<Void>> allApplied, Supplier<CompletableFuture<Void>> revokesApplied) {}
+
+    /**
      * Creates the keeper.
      *
      * @param loop runs the retries
-     * @param proveLeadership completes when it is certain that this member was the leader at the time of the call, and when it has applied everything that was
-     * committed then
      */
     public LeaseKeeping(
             Cluster cluster,
@@ -60,14 +67,14 @@ public final class LeaseKeeping {
             Ticker ticker,
             Lessor lessor,
             LeaseExpiry expiry,
-            Supplier<CompletableFuture<Void>> proveLeadership,
+            Proofs proofs,
             Duration requestTimeout) {
         this.cluster = cluster;
         this.loop = loop;
         this.ticker = ticker;
         this.lessor = lessor;
         this.expiry = expiry;
-        this.proveLeadership = proveLeadership;
+        this.proofs = proofs;
         this.requestTimeout = requestTimeout;
     }
 
@@ -91,13 +98,14 @@ public final class LeaseKeeping {
     /** Renews a lease if this member is the leader. */
     public CompletionStage<LeaseReply> renewHere(long id) {
         FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW.reach();
-        return here(() -> expiry.renew(id)
+        // The grant of an unknown lease may not be applied yet.
+        return here(lessor.exists(id) ? proofs.revokesApplied() : proofs.allApplied(), () -> expiry.renew(id)
                 .thenApply(ttl -> ttl == 0 ? new LeaseReply.NotFound() : new LeaseReply.Renewed(id, ttl)));
     }
 
     /** Looks up a lease if this member is the leader. */
     public CompletionStage<LeaseReply> timeToLiveHere(long id, boolean withKeys) {
-        return here(() -> {
+        return here(proofs.allApplied(), () -> {
             if (!lessor.isPrimary()) {
                 throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
             }
@@ -112,11 +120,12 @@ public final class LeaseKeeping {
         });
     }
 
-    private CompletableFuture<LeaseReply> here(Supplier<CompletableFuture<LeaseReply>> job) {
+    private CompletableFuture<LeaseReply> here(
+            Supplier<CompletableFuture<Void>> proof, Supplier<CompletableFuture<LeaseReply>> job) {
         if (cluster.leader().getAsLong() != cluster.memberId()) {
             return CompletableFuture.completedFuture(refused());
         }
-        return proveLeadership.get().thenCompose(proven -> job.get()).exceptionally(LeaseKeeping::refusal);
+        return proof.get().thenCompose(proven -> job.get()).exceptionally(LeaseKeeping::refusal);
     }
 
     private static LeaseReply refusal(Throwable failure) {

@@ -73,10 +73,10 @@ public final class ConsensusLoop {
      * @param leader the leader, 0 for none
      * @param role the role of this member
      * @param commit the commit index
-     * @param localReadFloor if this member is the leader and the only voter: the index that it must have applied to serve linearizable reads without a
-     * ReadIndex round. Otherwise {@link #NO_LOCAL_READS}
+     * @param decidesAlone whether this member is the only voter and has committed an entry as the leader of the term. {@code commit} is then the index for a
+     * linearizable read, without a ReadIndex round: see docs/decisions/0001
      */
-    public record View(long term, long leader, RaftRole role, long commit, long localReadFloor) {}
+    public record View(long term, long leader, RaftRole role, long commit, boolean decidesAlone) {}
 
     /** The most bytes of entries that {@link #entries} returns. */
     private static final long SHOWN_BYTES_MAX = 8L << 20;
@@ -94,9 +94,6 @@ public final class ConsensusLoop {
      * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the proposals that it has held back, because the leader can still take them.
      */
     private static final int WRITE_TICKS_MAX = 10;
-
-    /** Greater than every index. */
-    static final long NO_LOCAL_READS = Long.MAX_VALUE;
 
     private final long memberId;
     private final EventLoop loop;
@@ -135,7 +132,10 @@ public final class ConsensusLoop {
     private boolean stopped;
 
     /** Whether this member is about to stop. */
-    private volatile boolean leaving;
+    private boolean leaving;
+
+    /** Whether this member cannot do the work of a leader at the moment. */
+    private boolean unfit;
 
     /** A proposal. Its methods are called on the loop. */
     public interface Proposal {
@@ -161,7 +161,7 @@ public final class ConsensusLoop {
         this.intake = new ProposalIntake(memberId, raft);
         this.outlets = outlets;
         this.tickInterval = tickInterval;
-        this.view = new View(0, 0, RaftRole.FOLLOWER, 0, NO_LOCAL_READS);
+        this.view = new View(0, 0, RaftRole.FOLLOWER, 0, false);
     }
 
     /** Starts the ticks, and campaigns at once if this member is the only voter. Any thread. */
@@ -179,7 +179,18 @@ public final class ConsensusLoop {
 
     /** Declines the leadership from now on, because this member is about to stop. Any thread. */
     public void declineLeadership() {
-        leaving = true;
+        execute(() -> {
+            leaving = true;
+            raft.declineLeadership(true);
+        });
+    }
+
+    /** Declines the leadership while this member cannot do the work of a leader. Any thread. */
+    public void setUnfit(boolean isUnfit) {
+        execute(() -> {
+            unfit = isUnfit;
+            raft.declineLeadership(unfit || leaving);
+        });
     }
 
     /** Stops the ticks and the campaigns. Any thread. */
@@ -303,11 +314,12 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Forgets the leader, if it still is {@code suspect}, because its process is known to be dead. The voter with the lowest id then campaigns at once, and
+     * Reports that the process of a member seems to be dead. If it is the leader, this member forgets it. The voter with the lowest id then campaigns at once, and
      * each next one a heartbeat later, which avoids a split vote. Any thread.
      */
-    public void suspectLeader(long suspect) {
+    public void suspect(long suspect) {
         execute(() -> {
+            raft.reportUnreachable(suspect);
             if (suspect != 0 && suspect != memberId && raft.softState().leader() == suspect) {
                 raft.forgetLeader();
                 campaignInTurn(suspect);
@@ -328,7 +340,7 @@ public final class ConsensusLoop {
         int turn = voters.indexOf(memberId);
         if (0 <= turn) {
             loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!stopped && !leaving && raft.softState().leader() == 0) {
+                if (!stopped && !leaving && !unfit && raft.softState().leader() == 0) {
                     handle(raft::campaign);
                 }
             });
@@ -480,7 +492,7 @@ public final class ConsensusLoop {
             inboxSize.decrementAndGet();
             if (message instanceof Message.Propose proposal) {
                 intake.add(proposal);
-            } else if (!leaving || !(message instanceof Message.TimeoutNow)) {
+            } else {
                 raft.step(message);
             }
         }
@@ -508,7 +520,7 @@ public final class ConsensusLoop {
                     execute(this::propose);
                 }
             });
-            if (!ready.messages().isEmpty() && raft.softState().role() == RaftRole.LEADER) {
+            if (raft.softState().role() == RaftRole.LEADER) {
                 FailPoint.RAFT_BEFORE_LEADER_SEND.reach();
             }
             outlets.send(ready.messages());
@@ -529,21 +541,17 @@ public final class ConsensusLoop {
         }
     }
 
+    /** Shows the state to other threads. Runs before any output of Raft is passed on, so nobody learns of a commit that the view lacks. */
     private void publish() {
         HardState hard = raft.hardState();
         SoftState soft = raft.softState();
-        boolean readsLocally = soft.role() == RaftRole.LEADER
+        boolean decidesAlone = soft.role() == RaftRole.LEADER
                 && raft.isSoleVoter()
                 && !isClusterStuck()
                 && 0 < hard.commit()
                 && log.firstIndex() - 1 <= hard.commit()
                 && hard.commit() <= log.lastIndex()
                 && log.term(hard.commit()) == hard.term();
-        long floor = NO_LOCAL_READS;
-        if (readsLocally) {
-            var old = view;
-            floor = old.term() == hard.term() ? Math.min(old.localReadFloor(), hard.commit()) : hard.commit();
-        }
-        view = new View(hard.term(), soft.leader(), soft.role(), hard.commit(), floor);
+        view = new View(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
     }
 }

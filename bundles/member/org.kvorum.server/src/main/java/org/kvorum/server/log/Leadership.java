@@ -2,12 +2,15 @@
 package org.kvorum.server.log;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 
-/** Records when the leader changed, to select the right error for requests that time out. Changed on the raft loop, read on any thread. */
+/** Records when the leader changed, so that requests can wait through an election, and get the right error if they time out. Changed on the raft loop, read on any thread. */
 public final class Leadership {
+    private final EventLoop loop;
     private final Ticker ticker;
     private final long electionTimeoutNanos;
     private final LongSupplier connectedSince;
@@ -18,8 +21,9 @@ public final class Leadership {
      * @param leader the leader, 0 for none
      * @param sinceNanos the time since when
      * @param electedNanos when the last known leader was elected
+     * @param election completes when there is a leader, or has been none for two election timeouts
      */
-    private record State(long leader, long sinceNanos, long electedNanos) {}
+    private record State(long leader, long sinceNanos, long electedNanos, CompletableFuture<Void> election) {}
 
     /**
      * Creates a history without a leader.
@@ -27,13 +31,14 @@ public final class Leadership {
      * @param connectedSince returns the time since when this member is connected to its leader, or, if it is the leader, to a quorum; {@link Long#MAX_VALUE} if
      * it is not
      */
-    public Leadership(Ticker ticker, Duration electionTimeout, LongSupplier connectedSince) {
+    public Leadership(EventLoop loop, Ticker ticker, Duration electionTimeout, LongSupplier connectedSince) {
+        this.loop = loop;
         this.ticker = ticker;
         this.electionTimeoutNanos = electionTimeout.toNanos();
         this.connectedSince = connectedSince;
         long now = ticker.nanos();
         // There was no leader yet, so no request can have waited for one that failed.
-        this.state = new State(0, now, now - 2 * electionTimeoutNanos);
+        this.state = new State(0, now, now - 2 * electionTimeoutNanos, CompletableFuture.completedFuture(null));
     }
 
     /** Records the leader. Returns whether it has changed. */
@@ -43,8 +48,21 @@ public final class Leadership {
             return false;
         }
         long now = ticker.nanos();
-        state = new State(leader, now, leader == 0 ? old.electedNanos() : now);
+        if (leader == 0) {
+            var election = new CompletableFuture<Void>();
+            state = new State(0, now, old.electedNanos(), election);
+            loop.schedule(Duration.ofNanos(2 * electionTimeoutNanos), () -> election.complete(null));
+        } else {
+            state = new State(leader, now, now, old.election());
+            // Later, because the waiting requests must not run within a step of the consensus.
+            loop.execute(() -> old.election().complete(null));
+        }
         return true;
+    }
+
+    /** See {@link org.kvorum.api.member.Member#election}. */
+    public CompletableFuture<Void> election() {
+        return state.election().copy();
     }
 
     /** Returns the leader, 0 for none. */

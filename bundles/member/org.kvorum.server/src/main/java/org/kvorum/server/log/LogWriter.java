@@ -75,6 +75,17 @@ public final class LogWriter {
         }
     }
 
+    /** Syncs the log although nothing may be new, to learn whether its disk responds. Loop only. */
+    public void probe() {
+        assert loop.inLoop();
+        FailPoint.RAFT_BEFORE_SAVE.reach();
+        try {
+            wal.sync();
+        } catch (IOException e) {
+            failure.accept(e);
+        }
+    }
+
     private void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             loop.execute(this::writeAll);

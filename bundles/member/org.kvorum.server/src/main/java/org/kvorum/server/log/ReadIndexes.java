@@ -27,18 +27,19 @@ import org.slf4j.LoggerFactory;
  * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then wait until its index is applied. If there
  * is no answer, the request is repeated; an answer to any of the requests completes the round.
  *
- * <p>All methods except {@link #read()} and {@link #applied()} must be called on the loop of the consensus.
+ * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the consensus.
  */
 public final class ReadIndexes {
     private static final Logger LOG = LoggerFactory.getLogger(ReadIndexes.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
-    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(250);
 
     private final EventLoop loop;
     private final Ticker ticker;
     private final RequestIds ids;
     private final Consumer<Bytes> ask;
     private final LongSupplier appliedIndex;
+    private final LongSupplier revokesAppliedUpTo;
     private final long timeoutNanos;
     private final CounterSeries failed;
     private final CounterSeries slow;
@@ -55,6 +56,9 @@ public final class ReadIndexes {
     private volatile boolean behind;
 
     private record Waiting(long index, List<CompletableFuture<Void>> readers, long deadlineNanos) {}
+
+    /** A reader that needs only those entries applied that revoke a lease. */
+    private static final class LeaseReader extends CompletableFuture<Void> {}
 
     /** A round that has no answer yet. */
     private static final class Round {
@@ -74,6 +78,7 @@ public final class ReadIndexes {
      *
      * @param ask sends a ReadIndex request with the context
      * @param appliedIndex returns the applied index
+     * @param revokesAppliedUpTo returns an index up to which all entries that revoke a lease are applied; called on the loop
      */
     public ReadIndexes(
             EventLoop loop,
@@ -81,6 +86,7 @@ public final class ReadIndexes {
             RequestIds ids,
             Consumer<Bytes> ask,
             LongSupplier appliedIndex,
+            LongSupplier revokesAppliedUpTo,
             Duration timeout,
             Metrics metrics) {
         this.loop = loop;
@@ -88,6 +94,7 @@ public final class ReadIndexes {
         this.ids = ids;
         this.ask = ask;
         this.appliedIndex = appliedIndex;
+        this.revokesAppliedUpTo = revokesAppliedUpTo;
         this.timeoutNanos = timeout.toNanos();
         this.failed = metrics.counter(
                         "etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.")
@@ -100,7 +107,15 @@ public final class ReadIndexes {
 
     /** Completes when everything acknowledged before the call is applied here; any thread. */
     public CompletableFuture<Void> read() {
-        var reader = new CompletableFuture<Void>();
+        return add(new CompletableFuture<>());
+    }
+
+    /** Completes when every revoke of a lease that was acknowledged before the call is applied here; any thread. */
+    public CompletableFuture<Void> readLeases() {
+        return add(new LeaseReader());
+    }
+
+    private CompletableFuture<Void> add(CompletableFuture<Void> reader) {
         incoming.add(reader);
         schedule();
         return reader;
@@ -211,7 +226,7 @@ public final class ReadIndexes {
         expireLater();
     }
 
-    /** Schedules a check for reads that have timed out. */
+    /** Schedules a check for reads that have timed out, or need not wait any longer. */
     private void expireLater() {
         if (!waiting.isEmpty() && !expiryScheduled) {
             expiryScheduled = true;
@@ -221,6 +236,15 @@ public final class ReadIndexes {
 
     private void expire() {
         expiryScheduled = false;
+        for (var waiter : List.copyOf(waiting)) {
+            for (var reader : waiter.readers()) {
+                if (reader instanceof LeaseReader
+                        && !reader.isDone()
+                        && waiter.index() <= revokesAppliedUpTo.getAsLong()) {
+                    reader.complete(null);
+                }
+            }
+        }
         long now = ticker.nanos();
         var late = waiting.stream()
                 .filter(waiter -> waiter.deadlineNanos() - now < 0)

@@ -180,6 +180,11 @@ public final class ServerSettings {
         return Duration.ofMillis(config.get(Setting.ELECTION_TIMEOUT));
     }
 
+    /** Returns how long a thread or a disk may not respond before the member counts as stalled: five election timeouts, and at least five seconds. */
+    public Duration stallTimeout() {
+        return Duration.ofMillis(5 * Math.max(electionTimeout().toMillis(), 1000));
+    }
+
     public int electionTicks() {
         return (int) (config.get(Setting.ELECTION_TIMEOUT) / config.get(Setting.HEARTBEAT_INTERVAL));
     }

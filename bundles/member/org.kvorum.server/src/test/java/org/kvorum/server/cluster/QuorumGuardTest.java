@@ -42,6 +42,14 @@ class QuorumGuardTest {
     }
 
     @Test
+    void leavesAnUnknownMemberToTheApplierEvenIfItIsConnected() {
+        healthy(1);
+        activeSince.put(9L, LONG_AGO);
+
+        assertThat(guard.againstRemoval(9)).isEmpty();
+    }
+
+    @Test
     void allowsChangesOfAHealthyCluster() {
         healthy(3);
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.Lessor.Renewal;
@@ -31,6 +32,7 @@ final class LeaseExpiryTest {
         var expiry = new LeaseExpiry(
                 environment.newEventLoop("lease", failure -> {}),
                 environment.ticker(),
+                new LeaseClock(environment.ticker()),
                 Stub.of(Lessor.class, answers),
                 new LeaseExpiry.Log() {
                     @Override
@@ -41,6 +43,11 @@ final class LeaseExpiryTest {
                     @Override
                     public void propose(long term, Command command) {
                         proposed.add(command);
+                    }
+
+                    @Override
+                    public CompletableFuture<Void> linearizable() {
+                        return new CompletableFuture<>();
                     }
                 },
                 Duration.ofSeconds(7),

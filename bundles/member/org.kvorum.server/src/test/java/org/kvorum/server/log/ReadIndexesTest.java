@@ -27,6 +27,7 @@ final class ReadIndexesTest {
             new RequestIds(1, environment.clock()),
             asked::add,
             () -> 1,
+            () -> 1,
             Duration.ofMillis(1200),
             Metrics.none());
 

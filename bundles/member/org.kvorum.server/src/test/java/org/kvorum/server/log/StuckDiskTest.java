@@ -47,7 +47,7 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
 
     private ConsensusLoop startAlone() {
         var loop = start(1L);
-        while (!written.isEmpty() || loop.view().localReadFloor() == ConsensusLoop.NO_LOCAL_READS) {
+        while (!written.isEmpty() || !loop.view().decidesAlone()) {
             acknowledge(loop);
             simulation.runFor(TICK);
         }
@@ -73,18 +73,18 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
         loop.propose(new UnattendedProposal(Bytes.utf8("put")));
         runTasks();
         for (int i = 0; i < 10; i++) {
-            assertThat(loop.view().localReadFloor()).isLessThan(ConsensusLoop.NO_LOCAL_READS);
+            assertThat(loop.view().decidesAlone()).isTrue();
             simulation.runFor(TICK);
         }
         loop.readIndex(Bytes.utf8("read"));
         runTasks();
-        assertThat(loop.view().localReadFloor()).isEqualTo(ConsensusLoop.NO_LOCAL_READS);
+        assertThat(loop.view().decidesAlone()).isFalse();
         assertThat(reads).isEmpty();
 
         acknowledge(loop);
         loop.readIndex(Bytes.utf8("read again"));
         runTasks();
-        assertThat(loop.view().localReadFloor()).isLessThan(ConsensusLoop.NO_LOCAL_READS);
+        assertThat(loop.view().decidesAlone()).isTrue();
         assertThat(reads).hasSize(1);
     }
 

@@ -32,6 +32,8 @@ public enum ErrorCode {
     REQUEST_CANCELED("etcdserver: request canceled"),
     PROPOSAL_DROPPED("raft proposal dropped"),
     CORRUPT("etcdserver: corrupt cluster"),
+    /** etcd has no such error. Clients try another member. */
+    MEMBER_DAMAGED("etcdserver: the data of this member is damaged; see its log"),
     UNHEALTHY("etcdserver: unhealthy cluster"),
     LEARNER_UNSUPPORTED("etcdserver: rpc not supported for learner"),
     MEMBER_NOT_FOUND("etcdserver: member not found"),

@@ -2,6 +2,7 @@
 package org.kvorum.api.member;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
@@ -21,7 +22,7 @@ import org.kvorum.raft.RaftStatus;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A running member. It is registered as a service when it is ready to serve. Thread-safe. Futures complete on the member's event loops, so dependent stages
+ * A running member. It is registered as a service when it has {@linkplain #joined joined} its cluster, or has tried that for five seconds. Thread-safe. Futures complete on the member's event loops, so dependent stages
  * must not block. A refused request, or one with an unknown outcome, fails with {@link RequestException}.
  */
 @ProviderType
@@ -47,6 +48,27 @@ public interface Member {
     /** Returns whether this member is the leader. */
     default boolean isLeader() {
         return leader() == memberId();
+    }
+
+    /**
+     * Completes when no election is to be waited for: this member knows a leader, or has known none for two election timeouts. Never fails. A request that
+     * requires a leader waits for this before it is refused, because etcd notices a dead leader only after that time. Cheap.
+     */
+    default CompletableFuture<Void> election() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Completes when the cluster has accepted this member since its start, and the member has applied all entries before that. Until then, its data may be
+     * incomplete, and clients should wait. Does not complete without a majority; never fails.
+     */
+    default CompletableFuture<Void> joined() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Returns the reason if this member is damaged or stalled. Cheap; never blocks. */
+    default Optional<MemberFault> fault() {
+        return Optional.empty();
     }
 
     /** Returns a snapshot of the member's state. */

@@ -15,9 +15,9 @@ import org.kvorum.command.RangeRequest;
  * the member directly, without the checks for client requests, so they also work on a learner.
  */
 public enum MemberCheck {
-    /** The cluster has no corruption alarm. */
+    /** The cluster has no corruption alarm, and the member has found no damage in its data. */
     DATA_CORRUPTION("data_corruption"),
-    /** The member can read what it has applied. */
+    /** The member can read what it has applied, and has no {@link MemberFault}. */
     SERIALIZABLE_READ("serializable_read"),
     /** The member can read linearizably. */
     LINEARIZABLE_READ("linearizable_read"),
@@ -49,12 +49,20 @@ public enum MemberCheck {
 
     /** Runs the check. Completes with etcd's error text, or with empty if the member is healthy. Never fails. Dependent stages must not block. */
     public CompletableFuture<Optional<String>> ask(Member member) {
+        var fault = member.fault().filter(this::failsFor);
+        if (fault.isPresent()) {
+            return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
+        }
         return switch (this) {
             case DATA_CORRUPTION -> answer(!member.alarms(CORRUPT).isEmpty(), "alarm activated: CORRUPT");
             case SERIALIZABLE_READ -> read(member, true);
             case LINEARIZABLE_READ -> read(member, false);
             case NON_LEARNER -> answer(member.status().learner(), "not supported for learner");
         };
+    }
+
+    private boolean failsFor(MemberFault fault) {
+        return this == DATA_CORRUPTION ? fault.damaged() : this != NON_LEARNER;
     }
 
     private static CompletableFuture<Optional<String>> read(Member member, boolean serializable) {

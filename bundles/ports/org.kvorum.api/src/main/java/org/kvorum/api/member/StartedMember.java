@@ -8,10 +8,13 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface StartedMember extends AutoCloseable {
     /**
-     * Completes when the member has joined its cluster and can serve clients. Fails with an explanation if it cannot start, and with a
+     * Completes when the member has {@linkplain Member#joined joined} its cluster, or has tried that for five seconds. Fails with an explanation if it cannot start, and with a
      * {@link java.util.concurrent.CancellationException} if it was closed first. Completes on one of the member's loops.
      */
     CompletableFuture<Member> ready();
+
+    /** Transfers leadership if this member leads, and declines it from now on. Blocks until that is done or has failed. Call it while clients are still served. */
+    void handOver();
 
     /** Transfers leadership if this member leads, stops, and closes all files. Blocks until that is done. */
     @Override

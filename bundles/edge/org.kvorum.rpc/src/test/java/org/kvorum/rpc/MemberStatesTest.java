@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.proto.etcdserverpb.KVGrpc;
+import org.kvorum.proto.etcdserverpb.MaintenanceGrpc;
+import org.kvorum.proto.etcdserverpb.PutRequest;
+import org.kvorum.proto.etcdserverpb.StatusRequest;
+import org.kvorum.proto.etcdserverpb.StatusResponse;
+import org.kvorum.rpc.fake.FakeMember;
+
+/** The edge of a member that has not joined its cluster, is in an election, is busy, or has a fault. */
+final class MemberStatesTest {
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+
+    private final FakeMember member = new FakeMember();
+
+    @Test
+    void callsWaitUntilTheMemberHasJoinedUnlessTheirClientsLeave() throws Exception {
+        var joined = member.joinLater();
+        try (var fixture = new EdgeFixture(member, Map.of())) {
+            var kv = KVGrpc.newFutureStub(fixture.channel);
+            status(fixture);
+            var abandoned = kv.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(PUT);
+            var patient = kv.put(PUT);
+            assertThatThrownBy(abandoned::get).hasMessageContaining("DEADLINE_EXCEEDED");
+            // It follows the cancellation on the same connection.
+            status(fixture);
+            assertThat(patient).isNotDone();
+            assertThat(fixture.edge.ready()).isNotDone();
+
+            joined.complete(null);
+
+            patient.get();
+            fixture.edge.ready().get();
+            assertThat(status(fixture).getHeader().getRevision()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aCallThatRequiresALeaderWaitsThroughAnElection() throws Exception {
+        try (var fixture = new EdgeFixture(member, Map.of())) {
+            var metadata = new Metadata();
+            metadata.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+            var kv = KVGrpc.newFutureStub(fixture.channel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(metadata));
+            var won = member.beginElection();
+            var served = kv.put(PUT);
+            status(fixture);
+            member.leadBy(FakeMember.ID);
+            won.complete(null);
+            served.get();
+
+            var lost = member.beginElection();
+            var refused = kv.put(PUT);
+            status(fixture);
+            assertThat(refused).isNotDone();
+            lost.complete(null);
+            assertThatThrownBy(refused::get).hasMessageContaining("etcdserver: no leader");
+        }
+    }
+
+    @Test
+    void probesAndMetricsDoNotWaitForABackup() throws Exception {
+        try (var fixture = new EdgeFixture(member, Map.of())) {
+            member.blockOffloading();
+            for (var path : new String[] {"/metrics", "/debug/vars", "/health", "/livez", "/readyz"}) {
+                assertThat(get(fixture, path).statusCode()).as(path).isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
+    void everyCheckShowsAFault() throws Exception {
+        try (var fixture = new EdgeFixture(member, Map.of())) {
+            member.suffer(new MemberFault(false, "the disk hangs"));
+            for (var path : new String[] {"/health", "/health?serializable=true", "/livez", "/readyz"}) {
+                var answer = get(fixture, path);
+                assertThat(answer.statusCode()).as(path).isEqualTo(503);
+                assertThat(answer.body()).contains("the disk hangs");
+            }
+            assertThat(status(fixture).getErrorsList()).containsExactly("the disk hangs");
+            assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(200);
+
+            member.suffer(new MemberFault(true, "page 7 is damaged"));
+            assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(503);
+        }
+    }
+
+    private static StatusResponse status(EdgeFixture fixture) {
+        return MaintenanceGrpc.newBlockingStub(fixture.channel).status(StatusRequest.getDefaultInstance());
+    }
+
+    private static HttpResponse<String> get(EdgeFixture fixture, String path) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + fixture.port + path))
+                .version(HttpClient.Version.HTTP_1_1)
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+}

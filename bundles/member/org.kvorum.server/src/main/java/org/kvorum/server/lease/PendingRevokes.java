@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.lease;
+
+import java.util.function.LongSupplier;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.command.Envelope;
+import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+import org.kvorum.raft.MemoryLog;
+
+/** Looks for revokes of leases among the entries that are committed but not applied. Belongs to the loop of the consensus. */
+public final class PendingRevokes {
+    /** The most bytes of entries that one call reads, so that it does not hold up the loop. */
+    private static final long STEP_BYTES_MAX = 16L << 20;
+
+    private final MemoryLog log;
+    private final LongSupplier appliedIndex;
+    private long checked;
+
+    public PendingRevokes(MemoryLog log, LongSupplier appliedIndex) {
+        this.log = log;
+        this.appliedIndex = appliedIndex;
+    }
+
+    /** Returns an index up to which every revoke is applied. It is at least the applied index. */
+    public long appliedUpTo() {
+        checked = Math.max(checked, appliedIndex.getAsLong());
+        // The durable commit index is the limit: later entries of the durable log may have been replaced in memory.
+        long last = Math.min(log.hardState().commit(), log.lastIndex());
+        if (log.firstIndex() <= checked + 1 && checked < last) {
+            for (var entry : log.entries(checked + 1, last + 1, STEP_BYTES_MAX)) {
+                if (mayRevoke(entry)) {
+                    break;
+                }
+                checked = entry.index();
+            }
+        }
+        return checked;
+    }
+
+    private static boolean mayRevoke(Entry entry) {
+        try {
+            // The empty entry of a new leader counts, too: its lessor starts when that entry is applied.
+            return entry.type() == EntryType.NORMAL
+                    && (entry.data().isEmpty()
+                            || Envelope.decode(entry.data()).command() instanceof LeaseRevokeRequest);
+        } catch (WireFormatException unknown) {
+            // The applier reports it.
+            return true;
+        }
+    }
+}
