@@ -113,16 +113,20 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     private void serveWhenReady() {
-        var unused = started.ready().thenAcceptAsync(this::serve, loop).whenComplete((done, failure) -> {
-            if (failure != null) {
-                ready.completeExceptionally(KvorumException.of(unwrapped(failure)));
-            } else {
-                ready.complete(this);
-            }
-        });
+        var unused = started.ready()
+                .thenApplyAsync(this::serve, loop)
+                .thenCompose(Member::joined)
+                .thenRunAsync(() -> {}, loop)
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        ready.completeExceptionally(KvorumException.of(unwrapped(failure)));
+                    } else {
+                        ready.complete(this);
+                    }
+                });
     }
 
-    private void serve(Member running) {
+    private Member serve(Member running) {
         synchronized (lock) {
             if (ended) {
                 throw closedEarly();
@@ -136,6 +140,7 @@ public final class KvorumServer implements AutoCloseable {
                             parts.telemetry(),
                             parts.parts(RpcServiceFactory.class));
         }
+        return running;
     }
 
     private KvorumException closedEarly() {
@@ -251,11 +256,12 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Closes all calls, transfers leadership if this member leads, and closes all files. Blocks until that is done, also if another thread is already closing
+     * Transfers leadership if this member leads, closes all calls, and closes all files. Blocks until that is done, also if another thread is already closing
      * the server. Idempotent.
      */
     @Override
     public void close() {
+        started.handOver();
         end(StartedMember::close);
     }
 

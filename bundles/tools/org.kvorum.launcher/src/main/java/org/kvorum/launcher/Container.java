@@ -32,9 +32,6 @@ import org.slf4j.LoggerFactory;
 final class Container {
     private static final Logger LOG = LoggerFactory.getLogger(Container.class);
 
-    /** Supervisors expect the process to exit 1.5 seconds after the signal; the remaining time is for the virtual machine. */
-    private static final long STOP_MILLIS = 1_200;
-
     /** If a start takes longer, check whether threads are missing. */
     private static final long LOOK_MILLIS = 5_000;
 
@@ -53,6 +50,9 @@ final class Container {
 
     /** Whether clients are served. */
     private final AtomicBoolean ready = new AtomicBoolean();
+
+    /** Starts the platform: operators need it most when a member cannot join its cluster. */
+    private Runnable whileNotReady = () -> {};
 
     /** Whether a component has requested the exit, and not a signal. */
     private final AtomicBoolean exiting = new AtomicBoolean();
@@ -88,6 +88,7 @@ final class Container {
             var framework = start();
             while (!ready.get() && isRunning(framework, LOOK_MILLIS)) {
                 requireThreads();
+                whileNotReady.run();
             }
             framework.waitForStop(0);
         } catch (BundleException | IllegalStateException e) {
@@ -166,6 +167,9 @@ final class Container {
             @Override
             public void stopping() {}
         });
+        if (!audience.waitsForPlatform()) {
+            whileNotReady = () -> platform.start(context, jar -> location(jar, connector));
+        }
         context.addBundleListener((SynchronousBundleListener) event -> changed(event, slot));
         LOG.debug("framework initialized");
         var bundles = installed(context, slot, connector);
@@ -265,13 +269,12 @@ final class Container {
         }
         audience.stopping();
         try {
-            framework.stop();
-            if (framework.waitForStop(STOP_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
-                LOG.warn("exiting before everything has stopped");
-            } else {
+            if (OrderlyStop.run(framework, OrderlyStop.patienceMillis(config.get(Setting.ELECTION_TIMEOUT)))) {
                 slot.close();
+            } else {
+                LOG.warn("exiting before everything has stopped");
             }
-        } catch (BundleException e) {
+        } catch (BundleException | IllegalStateException e) {
             LOG.atWarn().setCause(e).log("could not stop the framework");
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("could not release the cache");

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ final class Platform {
     private final Distribution distribution;
     private final MemberSettings settings;
     private final Plugins plugins;
+    private final AtomicBoolean started = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     Platform(Distribution distribution, MemberSettings settings, Plugins plugins) {
@@ -99,11 +101,14 @@ final class Platform {
     }
 
     /**
-     * Starts the bundles on a thread of its own, after a short delay unless a console is requested.
+     * Starts the bundles on a thread of its own, after a short delay unless a console is requested. Only the first call has an effect.
      *
      * @param location returns the install location of a jar
      */
     void start(BundleContext context, Function<Path, String> location) {
+        if (started.getAndSet(true)) {
+            return;
+        }
         var thread = new Thread(
                 () -> {
                     if (isUrgent()) {
