@@ -21,6 +21,7 @@
     <module>examples</module>
     <module>embedded</module>
     <module>mixed</module>
+    <module>model</module>
     <module>modules</module>
     <module>osgi</module>
     <module>process</module>

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks {@code Kvorum.tla} with three members and two terms. */
+final class ModelTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
+
+    @ParameterizedTest(name = "founders {0}, {1} entries")
+    @CsvSource(
+            delimiter = '|',
+            value = {"a | 3", "a, b, c | 2"})
+    void theRulesHold(String founders, int entries) throws Exception {
+        assertThat(check(founders, entries, 0, "none")).contains("No error has been found");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "only this member acknowledges writes | a       | LocalReadsAreFresh",
+                "any request confirms the leader      | a, b, c | ConfirmedReadsAreFresh",
+                "a request confirms later reads       | a, b, c | ConfirmedReadsAreFresh"
+            })
+    void aWrongRuleIsFound(String mistake, String founders, String invariant) throws Exception {
+        assertThat(check(founders, 2, 0, mistake)).contains("Invariant " + invariant + " is violated");
+    }
+
+    /** Run this after a change of the model. */
+    @Test
+    @EnabledIfSystemProperty(
+            named = "kvorum.model.crashes",
+            matches = "true",
+            disabledReason = "takes minutes: run with -Dkvorum.model.crashes=true")
+    void theCommitIndexMayBeSavedLateButNotLaterThanTheNextEntries() throws Exception {
+        assertThat(check("a", 3, 1, "none")).contains("No error has been found");
+        assertThat(check("a", 3, 1, "the commit index is not saved with entries"))
+                .contains("Invariant OneLeaderInATerm is violated");
+    }
+
+    /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */
+    private String check(String founders, int entries, int crashes, String mistake)
+            throws IOException, InterruptedException {
+        try (var model = Objects.requireNonNull(ModelTest.class.getResourceAsStream("/Kvorum.tla"))) {
+            Files.copy(model, directory.resolve("Kvorum.tla"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Files.writeString(directory.resolve("Kvorum.cfg"), """
+                SPECIFICATION Spec
+                CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 Founders = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
+                INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
+                """.formatted(founders, entries, crashes, mistake));
+        var output = directory.resolve("output");
+        var process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseParallelGC",
+                        "-Xmx1g",
+                        "-Djava.io.tmpdir=" + directory,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "tlc2.TLC",
+                        "-deadlock",
+                        "Kvorum")
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            process.waitFor();
+        } finally {
+            process.destroyForcibly();
+        }
+        return Files.readString(output);
+    }
+}
