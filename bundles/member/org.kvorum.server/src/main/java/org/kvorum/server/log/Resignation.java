@@ -50,7 +50,6 @@ public final class Resignation {
 
     /** Completes when another member leads, or when none can. Idempotent. */
     public CompletableFuture<Void> run() {
-        consensus.declineLeadership();
         loop.execute(this::begin);
         return done.copy();
     }
@@ -62,6 +61,8 @@ public final class Resignation {
         begun = true;
         // A candidate stays, too: it has ended the term of the previous leader, and is about to win.
         var role = consensus.view().role();
+        // Only now, or the transfer could end the role before it is read.
+        consensus.declineLeadership();
         if ((role == RaftRole.LEADER || role == RaftRole.CANDIDATE) && hasSuccessor.getAsBoolean()) {
             LOG.info("leadership transfer starting");
             await(ticker.nanos() + timeout.toNanos(), ticker.nanos());
