@@ -7,6 +7,8 @@ import org.kvorum.checker.history.History;
 
 /** Runs all checkers over a history. */
 public final class HistoryChecker {
+    private static final String UNDECIDED = "undecided after ";
+
     private final LinearizabilityChecker linearizability;
     private final LeaseChecker leases;
 
@@ -19,6 +21,11 @@ public final class HistoryChecker {
     public HistoryChecker(LinearizabilityChecker linearizability, LeaseChecker leases) {
         this.linearizability = linearizability;
         this.leases = leases;
+    }
+
+    /** Returns whether a result of {@link #check} says only that the search for an order was stopped. */
+    public static boolean isUndecided(Violation violation) {
+        return violation.message().startsWith(UNDECIDED);
     }
 
     /**
@@ -40,7 +47,7 @@ public final class HistoryChecker {
             violations.add(Violation.of(
                     "linearizability",
                     undecided.farthest().revision(),
-                    "undecided after " + undecided.candidates() + " candidates; the best attempt ended with: "
+                    UNDECIDED + undecided.candidates() + " candidates; the best attempt ended with: "
                             + undecided.farthest().message()));
             violations.addAll(new WatchChecker().check(history, null));
             return violations;

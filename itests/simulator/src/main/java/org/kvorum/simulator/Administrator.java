@@ -26,7 +26,7 @@ final class Administrator {
 
     Administrator(World world) {
         this.world = world;
-        this.dice = new Dice(world.scenario().seed(), "administrator");
+        this.dice = world.dice("administrator");
         first.add(new AuthCommand.UserAdd(AuthStore.ROOT, true, ""));
         first.add(new AuthCommand.UserGrantRole(AuthStore.ROOT, AuthStore.ROOT));
         ROLES.forEach(role -> first.add(new AuthCommand.RoleAdd(role)));
@@ -96,7 +96,7 @@ final class Administrator {
     }
 
     private KeyRange keys() {
-        var key = Bytes.utf8("k" + dice.below(world.scenario().keys()));
+        var key = Bytes.utf8("k" + dice.below(world.scenario().get(Scenario.HOT_KEYS)));
         return dice.chance(0.5) ? KeyRange.single(key) : new KeyRange(key, Bytes.utf8("k" + dice.below(9) + "x"));
     }
 }

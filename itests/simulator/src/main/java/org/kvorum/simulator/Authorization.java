@@ -62,7 +62,7 @@ final class Authorization {
         return new Sent(caller, request, isSerializable(request) ? member.auth().revision() : newest);
     }
 
-    private static boolean isSerializable(Request request) {
+    static boolean isSerializable(Request request) {
         return request instanceof Request.Range range
                 ? range.serializable()
                 : request instanceof Request.Txn txn

@@ -23,6 +23,15 @@ import org.kvorum.checker.history.Response;
 
 /** A client that reads and writes, one request after the other, and records the results. */
 final class Client {
+    static final int TTL_SECONDS_MAX = 8;
+
+    /** All clients together slow down after this many requests, and write short values after this many bytes, so that every run is short. */
+    private static final int FAST_REQUESTS_MAX = 1200;
+
+    private static final long LARGE_BYTES_MAX = 1_200_000;
+    private static final Duration SLOW_THINK = Duration.ofMillis(300);
+    private static final int COLD_KEYS = 150;
+
     /** The client's timeouts. With short ones, many requests have an unknown outcome; with long ones, the client is idle for longer. */
     private static final List<Duration> PATIENCE =
             List.of(Duration.ofMillis(200), Duration.ofMillis(700), Duration.ofSeconds(2), Duration.ofSeconds(9));
@@ -37,7 +46,9 @@ final class Client {
     private final List<Long> leases;
 
     private Machine home;
-    private long lastRevision = 1;
+    private long lastRevision;
+    private int requests;
+    private long bytes;
     private int values;
     private int lives;
     private boolean stopped;
@@ -50,7 +61,8 @@ final class Client {
         this.recorder = world.recorder();
         this.clock = world.clock();
         this.scenario = world.scenario();
-        this.dice = new Dice(scenario.seed(), "client " + number);
+        this.dice = world.dice("client " + number);
+        this.lastRevision = world.startRevision();
         this.number = number;
         this.home = home;
         this.leases = leases;
@@ -80,14 +92,18 @@ final class Client {
 
     private void think() {
         busy = false;
-        loop.schedule(dice.between(Duration.ZERO, scenario.think()), this::next);
+        // The fast requests are spread over the whole run.
+        double part = Math.min(
+                1, (world.clock().now() + 2e9) / scenario.get(Scenario.FAULTY).toNanos());
+        boolean fast = ++requests * scenario.get(Scenario.CLIENTS) < FAST_REQUESTS_MAX * part;
+        loop.schedule(dice.between(Duration.ZERO, fast ? scenario.get(Scenario.THINK) : SLOW_THINK), this::next);
     }
 
     private void next() {
         if (stopped && !goodbye) {
             return;
         }
-        if (dice.chance(0.05)) {
+        if (goodbye || dice.chance(0.05)) {
             home = dice.oneOf(world.machines());
         }
         var member = home.member();
@@ -101,6 +117,8 @@ final class Client {
             new Exchange(put(0)).begin(member.get());
         } else if (dice.chance(0.02)) {
             aside(member.get());
+        } else if (!member.get().alarms(0).isEmpty() && dice.chance(0.5)) {
+            new Exchange(dice.chance(0.5) ? new Request.Delete(keys(), false) : compact()).begin(member.get());
         } else {
             new Exchange(request()).begin(member.get());
         }
@@ -131,10 +149,13 @@ final class Client {
             var machine = home;
             int incarnation = machine.incarnation();
             var unused = answer.whenComplete((response, failure) -> {
+                if (response != null && isLinearizable(request)) {
+                    world.freshness().acknowledged(response.revision());
+                }
                 // The response takes some time, and may be lost.
                 if (!dice.chance(0.01)) {
                     loop.schedule(
-                            dice.between(Duration.ofNanos(20_000), scenario.latency()),
+                            dice.between(Duration.ofNanos(20_000), scenario.get(Scenario.LATENCY)),
                             () -> end(outcome(response, failure, machine, incarnation)));
                 }
             });
@@ -154,13 +175,22 @@ final class Client {
             var outcome = cause == null ? null : Translation.outcome(cause);
             if (cause instanceof RequestException refused) {
                 world.trace().add(() -> "client " + number + " #" + id + " hears " + refused.error());
+                if (refused.error() == ErrorCode.NO_SPACE && scenario.get(Scenario.QUOTA_BYTES) != 0) {
+                    // As in etcd, a committed write that exceeds the quota is executed nevertheless.
+                    return Outcome.UNKNOWN;
+                }
+                if (refused.error() == ErrorCode.LEARNER_UNSUPPORTED) {
+                    home = dice.oneOf(world.machines());
+                }
             }
             if (outcome != null) {
                 return outcome;
             }
             // A failing member may return any error to its clients.
-            if (machine.isRunning() && machine.incarnation() == incarnation) {
-                world.violation("client", "request " + request + " ended with " + cause);
+            if (machine.runs(incarnation) && !machine.mayFail()) {
+                world.violation(
+                        "client",
+                        "request " + request + " ended with " + (cause == null ? "nothing" : World.stack(cause)));
             }
             return Outcome.UNKNOWN;
         }
@@ -176,6 +206,11 @@ final class Client {
                 return;
             }
             over = true;
+            world.trace()
+                    .count(
+                            outcome instanceof Outcome.Unknown
+                                    ? "requests of unknown outcome"
+                                    : "requests with an answer");
             recorder.complete(id, clock.now(), outcome);
             world.trace().add(() -> "client " + number + " #" + id + " " + brief(outcome));
             if (outcome instanceof Outcome.Unknown) {
@@ -192,14 +227,21 @@ final class Client {
 
     /** Returns the user that sends the request. Requests for which the model does not know the rules come from the process itself. */
     private Caller caller(Member member, Request request) {
-        boolean known = request instanceof Request.Range
-                || request instanceof Request.Put
-                || request instanceof Request.Delete
-                || request instanceof Request.Txn;
-        if (!scenario.hasUsers() || goodbye || !known || usesLease(request)) {
+        if (!scenario.get(Scenario.USERS) || goodbye || !isAboutKeys(request) || usesLease(request)) {
             return Caller.process();
         }
         return member.auth().isEnabled() ? member.auth().identify("", Administrator.userOf(number)) : Caller.unknown();
+    }
+
+    private static boolean isAboutKeys(Request request) {
+        return request instanceof Request.Range
+                || request instanceof Request.Put
+                || request instanceof Request.Delete
+                || request instanceof Request.Txn;
+    }
+
+    private static boolean isLinearizable(Request request) {
+        return isAboutKeys(request) && !Authorization.isSerializable(request);
     }
 
     private static boolean usesLease(Request request) {
@@ -239,32 +281,22 @@ final class Client {
     // ------------------------------------------------------------ what to ask
 
     private Request request() {
-        int throwOf100 = dice.below(100);
-        if (throwOf100 < 30) {
-            return put(0);
+        var data = scenario.get(Scenario.DATA);
+        if (data != Scenario.Data.SMALL && hasBytesLeft() && dice.chance(data == Scenario.Data.LARGE ? 0.1 : 0.03)) {
+            return bulk();
         }
-        if (throwOf100 < 36) {
-            return put(lease());
-        }
-        if (throwOf100 < 56) {
-            return range();
-        }
-        if (throwOf100 < 64) {
-            return new Request.Delete(keys(), dice.chance(0.4));
-        }
-        if (throwOf100 < 84) {
-            return txn();
-        }
-        if (throwOf100 < 87) {
-            return new Request.Compact(Math.max(1, lastRevision - dice.below(20)));
-        }
-        if (throwOf100 < 92) {
-            return new Request.Grant(dice.chance(0.2) ? 0 : dice.between(1, 1 << 30), dice.between(1, 8));
-        }
-        if (throwOf100 < 94) {
-            return new Request.Revoke(lease());
-        }
-        return new Request.KeepAlive(lease());
+        return switch (dice.weighted(scenario.get(Scenario.ASKS))) {
+            case PUT -> put(0);
+            case PUT_WITH_LEASE -> put(lease());
+            case RANGE -> range();
+            case DELETE -> new Request.Delete(keys(), dice.chance(0.4));
+            case TXN -> txn();
+            case COMPACT -> compact();
+            case GRANT ->
+                new Request.Grant(dice.chance(0.2) ? 0 : dice.between(1, 1 << 30), dice.between(1, TTL_SECONDS_MAX));
+            case REVOKE -> new Request.Revoke(lease());
+            case KEEP_ALIVE -> new Request.KeepAlive(lease());
+        };
     }
 
     private long lease() {
@@ -274,26 +306,57 @@ final class Client {
     }
 
     private Bytes key() {
-        return Bytes.utf8("k" + dice.below(scenario.keys()));
+        return Bytes.utf8("k" + dice.below(scenario.get(Scenario.HOT_KEYS)));
+    }
+
+    /** Returns a revision a little before the last one that this client has seen. */
+    private long recentRevision(int distanceMax) {
+        return Math.max(world.startRevision(), lastRevision - dice.below(distanceMax));
+    }
+
+    private Request compact() {
+        return new Request.Compact(recentRevision(20));
+    }
+
+    /** Returns a transaction that writes many keys which other requests seldom touch. */
+    private Request bulk() {
+        var puts = new ArrayList<Request>();
+        boolean large = scenario.get(Scenario.DATA) == Scenario.Data.LARGE;
+        int first = dice.below(COLD_KEYS);
+        for (int i = 5 + dice.below(25); i > 0; i--) {
+            int length = !large ? 0 : dice.chance(0.1) ? dice.below(20_000) : dice.below(3000);
+            puts.add(Request.Put.of(Bytes.utf8("kz" + (first + i) % COLD_KEYS), value(length)));
+        }
+        return new Request.Txn(List.of(), puts, List.of());
+    }
+
+    private Bytes value(int filling) {
+        bytes += filling;
+        return Bytes.utf8("c" + number + "-" + values++ + (hasBytesLeft() ? "x".repeat(filling) : ""));
+    }
+
+    private boolean hasBytesLeft() {
+        return bytes * scenario.get(Scenario.CLIENTS) < LARGE_BYTES_MAX;
     }
 
     private KeyRange keys() {
+        // With much data, few requests read or delete all of it.
+        boolean few = scenario.get(Scenario.DATA) != Scenario.Data.SMALL && dice.chance(0.95);
         return switch (dice.below(6)) {
-            case 0 -> KeyRange.all();
+            case 0 -> few ? new KeyRange(Bytes.utf8("a"), Bytes.utf8("k9")) : KeyRange.all();
             case 1 -> new KeyRange(key(), key());
-            case 2 -> KeyRange.prefix(Bytes.utf8("k"));
+            case 2 -> KeyRange.prefix(Bytes.utf8(few ? "kz1" + dice.below(10) : "k"));
             default -> KeyRange.single(key());
         };
     }
 
     private Request.Put put(long lease) {
         // Values are usually short, but sometimes a log entry should span several sectors.
-        var filling = dice.chance(0.1) ? "x".repeat(dice.below(3000)) : "";
-        return new Request.Put(key(), Bytes.utf8("c" + number + "-" + values++ + filling), lease, dice.chance(0.3));
+        return new Request.Put(key(), value(dice.chance(0.1) ? dice.below(3000) : 0), lease, dice.chance(0.3));
     }
 
     private Request.Range range() {
-        long revision = dice.chance(0.15) ? Math.max(1, lastRevision - dice.below(15)) : 0;
+        long revision = dice.chance(0.15) ? recentRevision(15) : 0;
         return new Request.Range(keys(), revision, dice.chance(0.3), dice.chance(0.2) ? 1 + dice.below(3) : 0);
     }
 
@@ -319,7 +382,7 @@ final class Client {
                     default -> Math.max(0, lastRevision - dice.below(10));
                 },
                 target == Compare.Target.VALUE
-                        ? Bytes.utf8("c" + dice.below(scenario.clients()) + "-" + dice.below(values + 1))
+                        ? Bytes.utf8("c" + dice.below(scenario.get(Scenario.CLIENTS)) + "-" + dice.below(values + 1))
                         : Bytes.EMPTY);
     }
 

@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Random numbers for one purpose. A separate source for each purpose prevents a change of one from changing all others. */
@@ -39,7 +40,15 @@ final class Dice {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    SplittableRandom generator() {
-        return random;
+    /** Returns a key with a probability in proportion to its value. */
+    <T> T weighted(Map<T, Integer> shares) {
+        int left = below(shares.values().stream().mapToInt(Integer::intValue).sum());
+        for (var share : shares.entrySet()) {
+            left -= share.getValue();
+            if (left < 0) {
+                return share.getKey();
+            }
+        }
+        throw new AssertionError(shares);
     }
 }

@@ -21,22 +21,44 @@ public enum Fault {
     POWER,
     /** The power of all members fails at once. */
     BLACKOUT,
-    /** The member is stopped and started again. */
+    /** The power fails just before a sync of the log or of the database. */
+    POWER_AT_SYNC,
+    /** One member, or all, are stopped in an orderly way and started again. */
     RESTART,
     /** The process is paused for a while. */
     PAUSE,
+    /** One loop stands still, while the others continue. */
+    STALLED_LOOP,
+    /** Each task of one loop takes a while. */
+    SLOW_LOOP,
+    /** Some tasks of any loop take up to 0.3 s. */
+    LONG_TASKS,
     /** The disk is slow. */
     SLOW_DISK,
     /** The disk does not respond for a while. */
     STALLED_DISK,
     /** The disk is full. */
     FULL_DISK,
+    /** Steps of the disk fail. A failed sync loses its data. */
+    IO_ERROR,
+    /** While a member is down, a bit of a file flips, or a block becomes zeros or a copy of another block. */
+    WRONG_BYTES,
+    /** While a member is down, a file is cut short, deleted, or replaced by an older copy. */
+    WRONG_FILE,
+    /** A page of the database is damaged while the member runs. */
+    WRONG_PAGE,
     /** The wall clock jumps. */
     CLOCK_JUMP,
     /** Leadership is transferred. */
     LEADER_TRANSFER,
     /** Members are added and removed. */
     MEMBERSHIP,
+    /** The cluster shrinks to one voter, and grows from there. */
+    RESIZE,
+    /** A client reads a backup, or all keys, slowly. */
+    LONG_READER,
+    /** More entries are proposed at once than fit into a message. */
+    BURST,
     /** A member moves its data to the other storage engine. */
     ENGINE_SWITCH
 }

@@ -4,12 +4,30 @@ package org.kvorum.simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.checker.history.Compare;
+import org.kvorum.checker.history.KeyRange;
+import org.kvorum.checker.history.Request;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.env.sim.DiskStep;
+import org.kvorum.simulator.Damage.Kind;
 
 /** Causes faults, one after the other and several at once, and ends them all at the end. */
 final class Faults {
+    static final String APPLY_LOOP = "kvorum-apply";
+
+    private static final String WATCHDOG_LOOP = "kvorum-watchdog";
+    private static final List<String> VITAL_LOOPS = List.of(APPLY_LOOP, "kvorum-raft", "kvorum-wal");
+
+    /** The time in which a member with a slow clock must notice a stall. */
+    private static final Duration NOTICE_TIME = Duration.ofMillis(8500);
+
+    private static final int BURSTS_MAX = 2;
     private static final Duration LONGEST = Duration.ofSeconds(6);
     private static final int ACTIVATE = 1;
     private static final int DEACTIVATE = 2;
@@ -22,28 +40,64 @@ final class Faults {
     private final Dice dice;
     private final List<Fault> kinds;
     private final Reshaping reshaping;
+    private final Damages damages;
+    private boolean started;
     private boolean over;
+    private boolean watchdogsRun;
+    private int bursts;
 
-    Faults(World world, SimNetwork network) {
+    Faults(World world, SimNetwork network, Reshaping reshaping) {
         this.world = world;
         this.network = network;
         this.loop = world.loop();
         this.scenario = world.scenario();
-        this.dice = new Dice(scenario.seed(), "faults");
-        this.reshaping = new Reshaping(world);
-        this.kinds = List.copyOf(scenario.faults());
+        this.dice = world.dice("faults");
+        this.reshaping = reshaping;
+        this.damages = new Damages(world, reshaping);
+        this.kinds = scenario.get(Scenario.FAULTS);
+        this.watchdogsRun =
+                Stream.of(Fault.PAUSE, Fault.SLOW_LOOP, Fault.LONG_TASKS).noneMatch(scenario::has);
     }
 
+    Damages damages() {
+        return damages;
+    }
+
+    /** Starts the faults, unless they have started already. */
     void start() {
+        if (started) {
+            return;
+        }
+        started = true;
+        reshaping.start();
+        damages.start();
         if (!kinds.isEmpty()) {
             again();
         }
         if (dice.chance(0.15)) {
-            loop.schedule(dice.between(Duration.ZERO, scenario.faulty()), this::alarm);
+            loop.schedule(dice.between(Duration.ZERO, scenario.get(Scenario.FAULTY)), this::alarm);
+        }
+        if (scenario.get(Scenario.QUOTA_BYTES) != 0) {
+            makeRoom();
         }
         if (scenario.has(Fault.KILL) || scenario.has(Fault.POWER)) {
             network.watchElections(this::election);
         }
+    }
+
+    /** Acts as the operator of a cluster that reaches its quota. The clients delete and compact meanwhile. */
+    private void makeRoom() {
+        if (world.leader()
+                .flatMap(Machine::member)
+                .filter(leader -> !leader.alarms(0).isEmpty())
+                .isPresent()) {
+            world.trace().count("alarms at the quota");
+            world.machines().forEach(machine -> machine.member().ifPresent(member -> {
+                var unused = member.defragment();
+            }));
+            later(dice.millis(50, 300), () -> alarm(DEACTIVATE));
+        }
+        later(dice.millis(300, 1500), this::makeRoom);
     }
 
     /** Kills some members that take part in an election, because then it matters what a member remembers. */
@@ -65,12 +119,13 @@ final class Faults {
     }
 
     private void again() {
-        loop.schedule(dice.between(Duration.ZERO, scenario.calm()), this::strike);
+        loop.schedule(dice.between(Duration.ZERO, scenario.get(Scenario.CALM)), this::strike);
     }
 
     private void strike() {
         if (!over) {
-            strike(dice.oneOf(kinds), dice.oneOf(world.machines()));
+            var any = dice.oneOf(world.machines());
+            strike(dice.oneOf(kinds), dice.chance(0.25) ? world.leader().orElse(any) : any);
             again();
         }
     }
@@ -79,18 +134,16 @@ final class Faults {
     void heal() {
         over = true;
         network.heal();
-        for (var machine : world.machines()) {
-            machine.healDisk();
-            machine.environment().setWallClockOffset(Duration.ZERO);
-            if (!machine.isRunning()) {
-                world.start(machine);
-            }
-        }
+        world.machines().forEach(Machine::heal);
+        damages.mend();
+        world.machines().forEach(world::start);
         disarm();
         settle();
     }
 
     private void settle() {
+        // A member may be added after the faults have ended.
+        world.machines().forEach(Machine::heal);
         reshaping.settle();
         loop.schedule(Duration.ofMillis(500), this::settle);
     }
@@ -159,23 +212,99 @@ final class Faults {
                     world.machines().forEach(each -> later(() -> world.start(each)));
                 }
             }
-            case RESTART -> world.stop(machine);
+            case POWER_AT_SYNC -> machine.disk().cutPowerAtSync(anyFiles(), dice.below(4));
+            case RESTART -> (dice.chance(0.15) ? world.machines() : List.of(machine)).forEach(world::stop);
+            case STALLED_LOOP ->
+                stall(machine, anyLoop(machine), dice.chance(0.15) ? dice.millis(6000, 15_000) : aWhile());
+            case SLOW_LOOP -> {
+                var slow = anyLoop(machine);
+                machine.slowLoop(slow, Duration.ofMillis(dice.oneOf(List.of(2, 20, 200))));
+                later(() -> machine.slowLoop(slow, Duration.ZERO));
+            }
+            case LONG_TASKS -> {
+                machine.hiccup(dice.oneOf(List.of(0.002, 0.02, 0.1)));
+                later(dice.millis(1000, 6000), () -> machine.hiccup(0));
+            }
             case PAUSE -> machine.pause(aWhile());
             case SLOW_DISK -> {
-                machine.slowDisk(dice.oneOf(List.of(5L, 30L, 200L)));
-                later(() -> machine.slowDisk(1));
+                machine.disk().slow(dice.oneOf(List.of(5L, 30L, 200L)));
+                later(() -> machine.disk().slow(1));
             }
-            case STALLED_DISK -> machine.stallDisk(aWhile());
+            case STALLED_DISK -> machine.disk().stall(anyFiles(), aWhile());
             case FULL_DISK -> {
-                machine.fillDisk(dice.between(0, 8192));
-                later(machine::emptyDisk);
+                machine.disk().fill(dice.between(0, 8192));
+                later(machine.disk()::empty);
             }
+            case IO_ERROR -> {
+                var all = List.of(DiskStep.values());
+                var usual = List.of(DiskStep.READ, DiskStep.WRITE, DiskStep.SYNC);
+                var steps = dice.chance(0.3) ? all : List.of(dice.oneOf(dice.chance(0.6) ? usual : all));
+                machine.disk().fail(steps, anyFiles(), dice.oneOf(List.of(0.02, 0.2, 1.0)));
+                later(machine.disk()::stopFailing);
+            }
+            case WRONG_BYTES ->
+                damages.atRest(machine, Kind.FLIPPED_BIT, Kind.FLIPPED_BIT, Kind.LOST_WRITE, Kind.MISPLACED_WRITE);
+            case WRONG_FILE ->
+                damages.atRest(machine, Kind.SHORT_FILE, Kind.MISSING_FILE, Kind.MISSING_FILE, Kind.OLDER_FILE);
+            case WRONG_PAGE -> damages.whileRunning(machine);
             case CLOCK_JUMP ->
                 machine.environment()
                         .setWallClockOffset(dice.chance(0.5) ? Duration.ZERO : dice.millis(-3_600_000, 3_600_000));
             case LEADER_TRANSFER -> transfer();
             case MEMBERSHIP -> reshaping.change();
+            case RESIZE -> reshaping.resize();
+            case LONG_READER -> {
+                var reader = new LongReader(world, machine, aWhile());
+                machine.member().ifPresent(dice.chance(0.6) ? reader::readBackup : reader::readKeys);
+            }
+            case BURST -> machine.member().ifPresent(this::burst);
             case ENGINE_SWITCH -> machine.switchEngine();
+        }
+    }
+
+    /** Stalls a loop, and checks that the member notices it if requests wait for this loop for long. */
+    private void stall(Machine machine, String stalled, Duration duration) {
+        machine.stallLoop(stalled, duration);
+        // A watchdog that is held up itself notices nothing.
+        watchdogsRun &= !stalled.equals(WATCHDOG_LOOP);
+        int incarnation = machine.incarnation();
+        if (machine.isRunning() && VITAL_LOOPS.contains(stalled) && NOTICE_TIME.compareTo(duration) < 0) {
+            loop.schedule(NOTICE_TIME, () -> {
+                if (watchdogsRun && machine.runs(incarnation)) {
+                    world.trace().count("long stalls");
+                    if (machine.process().flatMap(Member::fault).isEmpty()) {
+                        world.violation(
+                                "health",
+                                machine.name() + " is healthy, although " + stalled + " has stood still for "
+                                        + NOTICE_TIME);
+                    }
+                }
+            });
+        }
+    }
+
+    private FaultyDisk.Files anyFiles() {
+        return dice.oneOf(List.of(FaultyDisk.Files.values()));
+    }
+
+    private String anyLoop(Machine machine) {
+        var loops = machine.environment().loopNames();
+        return loops.isEmpty() || dice.chance(0.2) ? APPLY_LOOP : dice.oneOf(loops);
+    }
+
+    /** Proposes transactions whose condition is false. They fill the log and the messages, but change nothing, so the history does not need them. */
+    private void burst(Member member) {
+        if (BURSTS_MAX < ++bursts) {
+            return;
+        }
+        world.trace().count("bursts");
+        var none = Bytes.utf8("none");
+        var never = new Compare(Compare.Target.VERSION, Compare.Result.EQUAL, KeyRange.single(none), 1, Bytes.EMPTY);
+        boolean large = dice.chance(0.3);
+        var put = Request.Put.of(none, Bytes.utf8("x".repeat(large ? 100_000 : 10)));
+        for (int i = 0; i < (large ? 12 : 600); i++) {
+            var unused = Translation.call(
+                    member, new Request.Txn(List.of(never), List.of(put), List.of()), Caller.process());
         }
     }
 
@@ -184,6 +313,10 @@ final class Faults {
         var group = new ArrayList<Machine>();
         if (dice.chance(0.7)) {
             group.add(dice.chance(0.5) ? world.leader().orElse(machine) : machine);
+            // Among five, the leader and one follower are a minority too.
+            if (5 <= world.machines().size() && dice.chance(0.6)) {
+                group.add(dice.oneOf(world.machines()));
+            }
         } else {
             world.machines().forEach(each -> {
                 if (dice.chance(0.5)) {
@@ -231,7 +364,7 @@ final class Faults {
 
     private void alarm(int action) {
         for (var machine : world.machines()) {
-            var member = machine.member();
+            var member = machine.member().filter(Member::isLeader);
             if (member.isPresent()) {
                 world.trace().add(() -> "alarm NOSPACE " + (action == ACTIVATE ? "on" : "off"));
                 // The alarm may belong to a member that was removed meanwhile.
@@ -243,7 +376,6 @@ final class Faults {
                 for (long id : whose) {
                     var unused = Translation.propose(member.get(), new AlarmRequest(action, id, NO_SPACE));
                 }
-                return;
             }
         }
     }

@@ -44,6 +44,10 @@ final class Invariants {
         if (member.isEmpty() || machine.environment().disk().isPowerOff()) {
             return;
         }
+        if (machine.knowsDamage() && !machine.mayFail()) {
+            violated.accept(machine.name() + " has damaged its own data: "
+                    + member.get().fault());
+        }
         var status = member.get().status();
         if (status.leader() == status.memberId()) {
             var other = leaders.putIfAbsent(status.term(), status.memberId());
@@ -100,8 +104,9 @@ final class Invariants {
         try {
             hash(machine, member.get(), revision);
         } catch (StorageException | PowerFailure e) {
-            // The disk has failed, so the member cannot answer.
-            machine.environment().disk().isPowerOff();
+            if (!machine.mayFail()) {
+                violated.accept(machine.name() + " cannot read its data: " + World.stack(e));
+            }
         }
     }
 

@@ -1,33 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import static org.kvorum.simulator.Interception.wrap;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.config.Host;
 import org.kvorum.config.Outcome;
 import org.kvorum.config.SettingsReader;
-import org.kvorum.env.sim.DiskStep;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.env.sim.SimEnvironment;
-import org.kvorum.env.sim.Simulation;
 import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.mvcc.MvccStoreFactory;
 import org.kvorum.server.MemberStarter;
@@ -41,50 +48,69 @@ import org.kvorum.watch.LoopWatchHubFactory;
 
 /** A machine with a disk and, while it is running, a member. */
 final class Machine {
-    private static final long DISK_BYTES = 64L << 20;
+    private static final long SMALL_CACHE_BYTES = 64 << 10;
 
-    private final Simulation simulation;
+    /** With little memory, the applier sees this many times the bytes that wait for the engine. */
+    private static final long PENDING_FACTOR = 1 << 14;
+
+    private static final long PENDING_BYTES_MAX = 64L << 20;
+
+    private final Run run;
     private final Scenario scenario;
     private final Trace trace;
-    private final Sabotage sabotage;
     private final SimNetwork network;
     private final Dice dice;
     private final SimEnvironment environment;
+    private final FaultyDisk disk;
+    private final int number;
     private final String name;
     private final Supplier<List<String>> arguments;
     private final boolean founder;
 
+    /** The longest time that a task takes, by the name of its loop. */
+    private final Map<String, Long> slowLoops = new HashMap<>();
+
     private MemberStarter.@Nullable Started running;
+    private Optional<Member> process = Optional.empty();
     private @Nullable Throwable broken;
     private int incarnation;
-    private long slowness = 1;
-    private long stalledUntil;
-    private boolean diskFailed;
-    private boolean full;
+    private double hiccups;
     private boolean hasServed;
     private boolean removed;
+    private boolean forcing;
+    private boolean healed;
+    private boolean damaged;
+    private boolean complained;
 
-    Machine(
-            Simulation simulation,
-            Scenario scenario,
-            Trace trace,
-            Sabotage sabotage,
-            SimNetwork network,
-            String name,
-            boolean founder,
-            Supplier<List<String>> arguments) {
-        this.simulation = simulation;
-        this.scenario = scenario;
-        this.trace = trace;
-        this.sabotage = sabotage;
+    /**
+     * Creates a machine with an empty disk.
+     *
+     * @param arguments returns the flags that describe the cluster
+     */
+    Machine(Run run, SimNetwork network, int number, boolean founder, Supplier<List<String>> arguments) {
+        this.run = run;
+        this.scenario = run.scenario;
+        this.trace = run.trace;
         this.network = network;
-        this.dice = new Dice(scenario.seed(), "disk of " + name);
-        this.environment = simulation.newEnvironment(name);
-        this.name = name;
+        this.number = number;
+        this.name = "m" + number;
+        this.dice = new Dice(scenario.seed(), "machine " + name);
+        this.environment = run.simulation.newEnvironment(name);
+        this.disk = new FaultyDisk(run, name, environment);
         this.founder = founder;
         this.arguments = arguments;
-        environment.disk().setCapacity(DISK_BYTES);
-        environment.disk().setHook(this::beforeStep);
+        environment.setClocks(
+                dice.between(-1L << 60, 1L << 60), 1 + scenario.get(Scenario.CLOCK_DRIFT) * dice.between(-2, 2) / 2);
+        environment.setTaskTime(this::taskNanos);
+    }
+
+    /** Returns a machine in another network with the files of this one. Its member starts with {@code --force-new-cluster} until that has succeeded. */
+    Machine forced(SimNetwork other) {
+        var forced = new Machine(
+                run, other, number, true, () -> List.of("--initial-cluster=" + name + "=" + World.peerUrl(number)));
+        files().forEach((path, content) -> forced.environment.disk().setContent(path, content.toByteArray()));
+        forced.forcing = true;
+        return forced;
     }
 
     String name() {
@@ -95,12 +121,21 @@ final class Machine {
         return environment;
     }
 
+    FaultyDisk disk() {
+        return disk;
+    }
+
     int incarnation() {
         return incarnation;
     }
 
     boolean isRunning() {
         return running != null;
+    }
+
+    /** Returns whether the process of this incarnation still runs. */
+    boolean runs(int which) {
+        return running != null && incarnation == which;
     }
 
     /** Returns the member if it serves clients. */
@@ -110,12 +145,17 @@ final class Machine {
             return Optional.empty();
         }
         hasServed = true;
-        return Optional.of(now.member());
+        return process;
     }
 
     /** Returns the member, whether it serves clients or not. */
     Optional<Member> process() {
-        return Optional.ofNullable(running).map(MemberStarter.Started::member);
+        return running == null ? Optional.empty() : process;
+    }
+
+    /** Returns whether the member has a reason to stop, or to answer with any error. It never has a reason to answer with wrong data. */
+    boolean mayFail() {
+        return damaged || disk.hasFailed() || environment.disk().isPowerOff();
     }
 
     // ------------------------------------------------------------ life
@@ -124,22 +164,45 @@ final class Machine {
     Optional<String> start() {
         incarnation++;
         broken = null;
-        diskFailed = full;
+        disk.forgetFailures();
         trace.add(() -> name + " starts");
+        var before = damaged ? files() : Map.<Path, Bytes>of();
         try {
-            running = MemberStarter.start(parts(), settings(), this::failed);
+            var started = MemberStarter.start(parts(), settings(), this::failed);
+            running = started;
+            process = Optional.of(run.sabotage.on(started.member()));
+            forcing = false;
             return Optional.empty();
         } catch (PowerFailure e) {
             crash();
             return Optional.empty();
         } catch (StartException | StorageException e) {
-            kill();
+            boolean powerless = environment.disk().isPowerOff();
+            if (powerless) {
+                crash();
+            } else {
+                kill();
+            }
             trace.add(() -> name + " does not start: " + e.getMessage());
+            if (powerless || disk.hasFailed()) {
+                return Optional.empty();
+            }
+            if (damaged) {
+                complained = true;
+                trace.count("starts refused for damage");
+                return changeOf(before)
+                        .map(path -> name + " has changed " + path + " in a start that it refused: " + e.getMessage());
+            }
             // A joining member may start too early, or find a different member list.
-            return diskFailed || (!hasServed && !founder)
-                    ? Optional.empty()
-                    : Optional.of(name + " does not start: " + e.getMessage());
+            return !hasServed && !founder ? Optional.empty() : Optional.of(name + " does not start: " + e.getMessage());
         }
+    }
+
+    private Optional<Path> changeOf(Map<Path, Bytes> before) {
+        var after = files();
+        return java.util.stream.Stream.concat(before.keySet().stream(), after.keySet().stream())
+                .filter(path -> !java.util.Objects.equals(before.get(path), after.get(path)))
+                .findFirst();
     }
 
     private void failed(Throwable cause) {
@@ -161,7 +224,8 @@ final class Machine {
         }
         kill();
         removed |= isRemoval(cause);
-        return diskFailed || removed ? Optional.empty() : Optional.of(cause);
+        complained |= damaged;
+        return mayFail() || removed ? Optional.empty() : Optional.of(cause);
     }
 
     /** Returns whether the member has ended because it was removed. */
@@ -184,6 +248,7 @@ final class Machine {
     void crash() {
         trace.add(() -> name + " has no power");
         running = null;
+        disk.keepPower();
         environment.crash();
     }
 
@@ -193,20 +258,33 @@ final class Machine {
         environment.disk().cutPowerAfter(changes);
     }
 
-    /** Stops the member in an orderly way, and returns when that is done. */
+    /** Begins an orderly stop; completes when the member has handed over its leadership, if it can. It never completes if the process ends first. */
+    CompletableFuture<Void> resign() {
+        var now = running;
+        trace.add(() -> name + " resigns");
+        return now == null ? new CompletableFuture<>() : now.resign().get();
+    }
+
+    /** Stops the member in an orderly way after {@link #resign}, and returns when that is done. */
     void stop() {
         var now = running;
         if (now != null) {
             trace.add(() -> name + " stops");
+            trace.count("orderly stops");
             // The member is no longer running for others while it writes its last data.
             running = null;
             try {
-                now.stop().run();
+                // A stop is the handover, which is done, and this.
+                now.abort().run();
             } catch (StorageException | PowerFailure e) {
                 // The member could not write its last data, which is the same as a killed process.
                 trace.add(() -> name + " stops badly: " + e);
             }
-            environment.kill();
+            if (environment.disk().isPowerOff()) {
+                crash();
+            } else {
+                environment.kill();
+            }
         }
     }
 
@@ -223,73 +301,119 @@ final class Machine {
         });
     }
 
+    /** Ends the faults of the loops, the clock and the disk, and raises the quota. */
+    void heal() {
+        if (healed) {
+            return;
+        }
+        healed = true;
+        hiccups = 0;
+        slowLoops.clear();
+        disk.heal();
+        environment.setWallClockOffset(Duration.ZERO);
+        var now = running;
+        if (now != null && scenario.get(Scenario.QUOTA_BYTES) != 0) {
+            now.reconfigure().accept(settings());
+        }
+    }
+
+    // ------------------------------------------------------------ its loops
+
     void pause(Duration duration) {
         trace.add(() -> name + " stands still for " + duration);
         environment.pause(duration);
     }
 
-    // ------------------------------------------------------------ its disk
-
-    void slowDisk(long factor) {
-        trace.add(() -> name + " has a disk slower by " + factor);
-        slowness = factor;
+    void stallLoop(String loop, Duration duration) {
+        trace.add(() -> name + " has a loop " + loop + " that stands still for " + duration);
+        environment.stall(loop, duration);
     }
 
-    void stallDisk(Duration duration) {
-        trace.add(() -> name + " has a disk that hangs for " + duration);
-        stalledUntil = simulation.nanos() + duration.toNanos();
+    void slowLoop(String loop, Duration taskMax) {
+        trace.add(() -> name + " has a loop " + loop + " whose tasks take up to " + taskMax);
+        slowLoops.put(loop, taskMax.toNanos());
     }
 
-    void fillDisk(long bytesLeft) {
-        trace.add(() -> name + " has a disk with " + bytesLeft + " bytes left");
-        environment.disk().setCapacity(environment.disk().usedBytes() + bytesLeft);
-        diskFailed = true;
-        full = true;
+    /** Makes any task of any loop take up to 0.3 s with this probability. */
+    void hiccup(double probability) {
+        trace.add(() -> name + " has long tasks: " + probability);
+        hiccups = probability;
     }
 
-    void emptyDisk() {
-        full = false;
-        environment.disk().setCapacity(DISK_BYTES);
-    }
-
-    void healDisk() {
-        slowness = 1;
-        stalledUntil = 0;
-        emptyDisk();
-    }
-
-    private void beforeStep(DiskStep step, Path path) throws IOException {
-        if (step.isChanging() && step != DiskStep.WRITE) {
-            trace.add(() -> name + " disk " + step + " " + path);
+    private long taskNanos(String loop) {
+        if (hiccups != 0 && dice.chance(hiccups)) {
+            return dice.millis(0, 300).toNanos();
         }
-        if (!simulation.inLoop() || running == null) {
-            return;
+        return slowLoops.isEmpty() ? 0 : dice.between(0, slowLoops.getOrDefault(loop, 0L));
+    }
+
+    // ------------------------------------------------------------ its files
+
+    /** Returns a copy of all files that are not empty. */
+    Map<Path, Bytes> files() {
+        var files = new TreeMap<Path, Bytes>();
+        for (var path : environment.disk().files()) {
+            var content = environment.disk().contentOf(path);
+            if (content != null && content.length != 0) {
+                files.put(path, Bytes.wrap(content));
+            }
         }
-        long base =
-                switch (step) {
-                    case SYNC, SYNC_DIRECTORY -> scenario.syncTime().toNanos();
-                    case WRITE, PREALLOCATE -> 20_000;
-                    default -> 5_000;
-                };
-        if (simulation.nanos() < stalledUntil) {
-            simulation.stallUntil(stalledUntil);
+        return files;
+    }
+
+    /** Returns the size of the database file, without the remains of an interrupted write at its end; 0 if the data is in another engine. */
+    long databaseBytes() {
+        var content = environment.disk().contentOf(Database.FILE);
+        boolean used = process()
+                .filter(member -> member.storage().engine().equals("bbolt"))
+                .isPresent();
+        return content != null && used ? new Database(content).bytes() : 0;
+    }
+
+    /** Declares whether one of its files is damaged. */
+    void setDamaged(boolean now) {
+        damaged = now;
+        complained = false;
+    }
+
+    /** Returns whether the member has refused to start, has stopped, or has reported damage since a file was damaged. */
+    boolean hasComplained() {
+        return complained || knowsDamage();
+    }
+
+    /** Returns whether the running member says that its data is damaged. */
+    boolean knowsDamage() {
+        return process().flatMap(Member::fault).filter(MemberFault::damaged).isPresent();
+    }
+
+    /** Counts the shapes of the database that only much data causes. */
+    void countPages() {
+        var content = environment.disk().contentOf(Database.FILE);
+        if (content != null) {
+            var pages = new Database(content).pages();
+            if (pages.stream().anyMatch(page -> 3 <= page.depth())) {
+                trace.count("trees of three levels");
+            }
+            if (pages.stream().anyMatch(page -> 0 < page.overflow())) {
+                trace.count("trees with overflow pages");
+            }
         }
-        simulation.stall(Duration.ofNanos(dice.between(base / 4, base) * slowness));
     }
 
     // ------------------------------------------------------------ what the member is made of
 
     private Parts parts() {
-        Environment world = environment;
         var metrics = Metrics.none();
-        var bbolt = new BboltEngine();
+        boolean little = scenario.get(Scenario.LITTLE_MEMORY);
+        var bbolt = little ? withSmallCache(new BboltEngine()) : new BboltEngine();
         StorageEngine memory = new MemoryEngine();
+        var backends = new BufferedBackendFactory(metrics, environment);
         var parts = new Parts(
-                world,
-                scenario.durableEngine() ? bbolt : memory,
-                new BufferedBackendFactory(metrics, world),
-                new SmallSegments(new FileWalFactory(metrics, world), scenario.segmentBytes()),
-                new MvccStoreFactory(metrics, world),
+                environment,
+                scenario.get(Scenario.DURABLE_ENGINE) ? bbolt : memory,
+                little ? withSmallBuffers(backends) : backends,
+                SmallSegments.of(new FileWalFactory(metrics, environment), scenario.get(Scenario.SEGMENT_BYTES)),
+                new MvccStoreFactory(metrics, environment),
                 new HeapLessorFactory(metrics),
                 new LoopWatchHubFactory(metrics),
                 new BackendMembershipFactory(),
@@ -298,25 +422,63 @@ final class Machine {
                 new BboltFormat(),
                 metrics,
                 StorageEngines.of(bbolt, memory));
-        return sabotage.on(parts, name);
+        return run.sabotage.on(parts, name);
+    }
+
+    private static StorageEngine withSmallCache(StorageEngine engine) {
+        return wrap(StorageEngine.class, engine, (method, arguments, call) -> {
+            var result = arguments.length == 1 && arguments[0] instanceof StoreOptions options
+                    ? call.with(new StoreOptions(options.directory(), SMALL_CACHE_BYTES, options.fsync()))
+                    : call.with(arguments);
+            return result instanceof StorageEngine other ? withSmallCache(other) : result;
+        });
+    }
+
+    private BackendFactory withSmallBuffers(BackendFactory backends) {
+        return wrap(BackendFactory.class, backends, (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof Backend backend
+                    ? wrap(
+                            Backend.class,
+                            backend,
+                            (inner, given, ask) ->
+                                    inner.equals("pendingBytes") ? pendingBytes(backend) : ask.with(given))
+                    : result;
+        });
+    }
+
+    private long pendingBytes(Backend backend) {
+        long bytes = backend.pendingBytes() * PENDING_FACTOR;
+        if (PENDING_BYTES_MAX < bytes) {
+            trace.count("pauses of an applier");
+        }
+        return bytes;
     }
 
     private MemberSettings settings() {
         var all = new ArrayList<>(arguments.get());
         all.addAll(List.of(
+                "--name=" + name,
+                "--listen-peer-urls=" + World.peerUrl(number),
+                "--initial-advertise-peer-urls=" + World.peerUrl(number),
                 "--data-dir=/data",
-                "--snapshot-count=" + scenario.snapshotCount(),
-                "--snapshot-catchup-entries=" + scenario.catchUpEntries(),
+                "--force-new-cluster=" + forcing,
+                "--snapshot-count=" + scenario.get(Scenario.SNAPSHOT_COUNT),
+                "--snapshot-catchup-entries=" + scenario.get(Scenario.CATCH_UP_ENTRIES),
                 "--max-wals=2",
                 "--max-snapshots=2",
-                "--storage-engine=" + (scenario.durableEngine() ? "bbolt" : "memory"),
-                "--backend-batch-limit=" + scenario.batchLimit(),
-                "--backend-batch-interval=" + scenario.batchInterval().toMillis() + "ms",
-                "--pre-vote=" + scenario.preVote(),
+                "--storage-engine=" + (scenario.get(Scenario.DURABLE_ENGINE) ? "bbolt" : "memory"),
+                // An engine switch copies the data in pieces of this size; there should be several.
+                "--backend-batch-limit=" + (scenario.has(Fault.ENGINE_SWITCH) ? 4 : 0),
+                "--backend-batch-interval="
+                        + scenario.get(Scenario.BATCH_INTERVAL).toMillis() + "ms",
+                "--quota-backend-bytes=" + (healed ? 0 : scenario.get(Scenario.QUOTA_BYTES)),
+                "--pre-vote=" + scenario.get(Scenario.PRE_VOTE),
+                "--strict-reconfig-check=" + scenario.get(Scenario.STRICT_RECONFIG),
                 "--watch-progress-notify-interval=2s"));
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());
-        if (outcome instanceof Outcome.Run run) {
-            return run.settings();
+        if (outcome instanceof Outcome.Run accepted) {
+            return accepted.settings();
         }
         throw new IllegalArgumentException(outcome.toString());
     }

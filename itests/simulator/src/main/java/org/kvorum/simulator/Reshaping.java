@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
@@ -11,6 +13,7 @@ import org.kvorum.api.member.MemberInfo;
 /** Changes the members of the cluster, and provides a machine for each of them. */
 final class Reshaping {
     private static final int MEMBERS_MAX = 6;
+    private static final Duration EQUIP_INTERVAL = Duration.ofMillis(300);
 
     private final World world;
     private final Dice dice;
@@ -18,40 +21,97 @@ final class Reshaping {
 
     Reshaping(World world) {
         this.world = world;
-        this.dice = new Dice(world.scenario().seed(), "membership");
-        this.lastNumber = world.scenario().members();
+        this.dice = world.dice("membership");
+        this.lastNumber = world.scenario().get(Scenario.MEMBERS);
     }
 
-    /** Starts one change, without waiting for its result. */
+    /** Uses no address of an earlier cluster's members. */
+    void continueAfter(Reshaping earlier) {
+        lastNumber = earlier.lastNumber;
+    }
+
+    /** From now on, starts the members that are added. */
+    void start() {
+        witness().ifPresent(this::equip);
+        world.loop().schedule(EQUIP_INTERVAL, this::start);
+    }
+
+    /** Starts any change, without waiting for its result. */
     void change() {
-        world.leader().flatMap(Machine::member).ifPresent(leader -> {
-            equip(leader);
-            change(leader);
-        });
+        world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
+            var members = leader.members();
+            var learner = members.stream().filter(MemberInfo::learner).findFirst();
+            if (learner.isPresent() && dice.chance(0.6)) {
+                promote(leader, learner.get());
+            } else if (2 < voters(leader) && dice.chance(0.4)) {
+                remove(leader, dice.oneOf(members));
+            } else if (members.size() < MEMBERS_MAX) {
+                add(leader, dice.chance(0.6));
+            }
+            delayApplier(machine);
+        }));
     }
 
-    private void change(Member leader) {
-        var members = leader.members();
-        var learner = members.stream().filter(MemberInfo::learner).findFirst();
-        long voters = members.stream().filter(each -> !each.learner()).count();
-        if (learner.isPresent() && dice.chance(0.6)) {
-            world.trace().add(() -> "promote " + nameOf(learner.get()));
-            var unused = leader.promoteMember(learner.get().id(), Caller.process());
-        } else if (2 < voters && dice.chance(0.4)) {
-            var gone = dice.oneOf(members);
-            world.trace().add(() -> "remove " + nameOf(gone));
-            var unused = leader.removeMember(gone.id());
-        } else if (members.size() < MEMBERS_MAX) {
-            int number = ++lastNumber;
-            boolean asLearner = dice.chance(0.6);
-            world.trace().add(() -> "add m" + number + (asLearner ? " as a learner" : ""));
-            var unused = leader.addMember(List.of(World.peerUrl(number)), asLearner);
+    /** Starts the next change on the way down to one voter, or from there up to two. */
+    void resize() {
+        world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
+            var learner = leader.members().stream().filter(MemberInfo::learner).findFirst();
+            if (learner.isPresent()) {
+                promote(leader, learner.get());
+            } else if (voters(leader) == 1) {
+                add(leader, dice.chance(0.7));
+            } else {
+                remove(leader, dice.oneOf(leader.members()));
+            }
+            delayApplier(machine);
+        }));
+    }
+
+    /** Sometimes lets the leader apply a change later than the others do. */
+    private void delayApplier(Machine leader) {
+        if (world.scenario().has(Fault.STALLED_LOOP) && dice.chance(0.5)) {
+            leader.stallLoop(Faults.APPLY_LOOP, dice.millis(5, 3000));
         }
     }
 
-    /** Starts members that were added, and stops those that were removed; called after all faults have ended. */
+    private void promote(Member leader, MemberInfo learner) {
+        world.trace().add(() -> "promote " + nameOf(learner));
+        boolean alone = voters(leader) == 1;
+        var unused = leader.promoteMember(learner.id(), Caller.process()).thenRun(() -> grown(alone));
+    }
+
+    private void grown(boolean wasAlone) {
+        world.trace().count(wasAlone ? "growths from one voter" : "new voters");
+    }
+
+    private void remove(Member leader, MemberInfo gone) {
+        world.trace().add(() -> "remove " + nameOf(gone));
+        var unused = leader.removeMember(gone.id())
+                .thenRun(() -> world.trace().count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
+    }
+
+    void add(Member leader, boolean asLearner) {
+        int number = ++lastNumber;
+        boolean alone = voters(leader) == 1;
+        world.trace().add(() -> "add m" + number + (asLearner ? " as a learner" : ""));
+        var unused = leader.addMember(List.of(World.peerUrl(number)), asLearner).thenRun(() -> {
+            if (!asLearner) {
+                grown(alone);
+            }
+        });
+    }
+
+    /** Asks the leader to remove the member of a machine; returns whether it is removed. */
+    boolean expel(Member leader, Machine machine) {
+        var member = leader.members().stream()
+                .filter(each -> nameOf(each).equals(machine.name()))
+                .findFirst();
+        member.ifPresent(gone -> remove(leader, gone));
+        return member.isEmpty();
+    }
+
+    /** Stops the members that were removed; called after all faults have ended. */
     void settle() {
-        witness().ifPresent(this::equip);
         world.leader().flatMap(Machine::member).ifPresent(member -> {
             var status = member.status();
             if (status.appliedIndex() == status.committedIndex()) {
@@ -63,40 +123,61 @@ final class Reshaping {
         });
     }
 
-    /** Returns the member with the best knowledge of the membership: the leader, or any other. */
-    private Optional<Member> witness() {
-        return world.leader().flatMap(Machine::member).or(() -> world.machines().stream()
-                .flatMap(machine -> machine.process().stream())
-                .max(Comparator.comparingLong(member -> member.status().appliedIndex())));
+    /**
+     * Returns whether each member needs a removed one for a quorum. That happens, as in etcd, if the removed member ends before the others have learned that the
+     * removal is committed. Only {@code --force-new-cluster} helps then.
+     */
+    boolean isStranded() {
+        return world.leader().isEmpty()
+                && world.machines().stream()
+                        .flatMap(machine -> machine.process().stream())
+                        .filter(Reshaping::knowsItself)
+                        .allMatch(member -> member.members().stream()
+                                        .filter(each -> !each.learner() && !world.isRetired(nameOf(each)))
+                                        .count()
+                                <= voters(member) / 2);
     }
 
-    private void equip(Member leader) {
-        for (var each : leader.members()) {
+    static boolean knowsItself(Member member) {
+        return member.members().stream().anyMatch(each -> each.id() == member.memberId());
+    }
+
+    static long voters(Member member) {
+        return member.members().stream().filter(each -> !each.learner()).count();
+    }
+
+    /** Returns the members that a member knows, for people. */
+    static List<String> describe(Member member) {
+        return member.members().stream()
+                .map(each -> nameOf(each) + (each.learner() ? " (learner)" : ""))
+                .toList();
+    }
+
+    /** Returns the member that has applied the most, and so has the best knowledge of the membership. */
+    private Optional<Member> witness() {
+        return world.machines().stream()
+                .flatMap(machine -> machine.process().stream())
+                .max(Comparator.comparingLong(member -> member.status().appliedIndex()));
+    }
+
+    private void equip(Member witness) {
+        for (var each : witness.members()) {
             var name = nameOf(each);
             if (world.machines().stream().noneMatch(machine -> machine.name().equals(name)) && !world.isRetired(name)) {
-                world.add(name, () -> arguments(name));
+                world.add(Integer.parseInt(name.substring(1)), () -> arguments(each));
             }
         }
     }
 
-    /** Returns the flags of a joining member, from the leader's current member list. */
-    private List<String> arguments(String name) {
-        var others = witness().map(Member::members).orElse(List.of());
-        var url = World.peerUrl(Integer.parseInt(name.substring(1)));
+    /** Returns the flags of a joining member, from the current member list. */
+    private List<String> arguments(MemberInfo own) {
+        var members =
+                witness().map(Member::members).filter(known -> !known.isEmpty()).orElse(List.of(own));
         return List.of(
-                "--name=" + name,
-                "--listen-peer-urls=" + url,
-                "--initial-advertise-peer-urls=" + url,
                 "--initial-cluster-state=existing",
-                "--initial-cluster="
-                        + (others.isEmpty()
-                                ? name + "=" + url
-                                : String.join(
-                                        ",",
-                                        others.stream()
-                                                .map(each -> nameOf(each) + "="
-                                                        + each.peerUrls().get(0))
-                                                .toList())));
+                members.stream()
+                        .map(each -> nameOf(each) + "=" + each.peerUrls().get(0))
+                        .collect(Collectors.joining(",", "--initial-cluster=", "")));
     }
 
     private static String nameOf(MemberInfo member) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import org.kvorum.api.member.Member;
 import org.kvorum.server.Parts;
 
-/** Inserts a fault between a member and its parts, to test whether the checks detect it. */
-@FunctionalInterface
+/** Inserts a fault between a member and its parts or its clients, to test whether the checks detect it. */
 public interface Sabotage {
     /** Changes nothing. */
-    Sabotage NONE = (parts, machine) -> parts;
+    Sabotage NONE = new Sabotage() {};
 
     /**
      * Changes the parts of a member that is about to start.
@@ -15,5 +15,12 @@ public interface Sabotage {
      * @param parts the normal parts
      * @param machine the machine's name; the same for all incarnations of the member
      */
-    Parts on(Parts parts, String machine);
+    default Parts on(Parts parts, String machine) {
+        return parts;
+    }
+
+    /** Changes a member that has just started, as its clients see it. */
+    default Member on(Member member) {
+        return member;
+    }
 }

@@ -2,102 +2,235 @@
 package org.kvorum.simulator;
 
 import java.time.Duration;
-import java.util.EnumSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
- * The parameters of a run, derived from the seed. A run has only some of the faults, because one fault may hide the effects of another.
- *
- * @param seed the seed
- * @param members the initial number of members
- * @param durableEngine whether the storage engine is durable; otherwise the store is rebuilt from images and the log
- * @param snapshotCount the number of entries between two snapshots
- * @param catchUpEntries the number of entries kept before a snapshot
- * @param segmentBytes the size of a log segment
- * @param batchInterval the maximum delay before a write is committed to the engine
- * @param preVote whether pre-vote is enabled
- * @param faulty the duration of the phase with faults
- * @param calm the longest pause between two faults
- * @param faults the kinds of faults
- * @param latency the maximum latency of a message without faults
- * @param syncTime the maximum duration of a sync without faults
- * @param clients the number of clients
- * @param watchers the number of watching clients
- * @param keys the number of keys
- * @param think the maximum pause between two requests of a client
+ * The parameters of a run. The seed chooses each of them with dice of its own, so a new parameter changes no other. A run has only some of the faults, because one
+ * fault may hide the effects of another. Immutable.
  */
-public record Scenario(
-        long seed,
-        int members,
-        boolean durableEngine,
-        int snapshotCount,
-        int catchUpEntries,
-        int segmentBytes,
-        Duration batchInterval,
-        boolean preVote,
-        Duration faulty,
-        Duration calm,
-        Set<Fault> faults,
-        Duration latency,
-        Duration syncTime,
-        int clients,
-        int watchers,
-        int keys,
-        Duration think) {
-    public Scenario {
-        faults = java.util.Collections.unmodifiableSet(
-                faults.isEmpty() ? EnumSet.noneOf(Fault.class) : EnumSet.copyOf(faults));
+public final class Scenario {
+    /** A parameter, and how a seed chooses it. */
+    record Choice<T>(String name, Function<Dice, T> draw) {}
+
+    /** The ways in which a whole cluster is lost and made anew. */
+    enum Disaster {
+        NONE,
+        RESTORE,
+        FORCE_NEW_CLUSTER
+    }
+
+    /** The amount of data. */
+    enum Data {
+        /** A few keys, so that requests conflict. */
+        SMALL,
+        /** Enough keys for the read loops, and for branches in the index. */
+        MANY_KEYS,
+        /** Many keys and large values: trees of three levels, overflow pages, answers that are read in pieces. */
+        LARGE
+    }
+
+    /** The kinds of requests, with their usual shares. */
+    enum Ask {
+        PUT(30),
+        PUT_WITH_LEASE(6),
+        RANGE(20),
+        DELETE(8),
+        TXN(20),
+        COMPACT(3),
+        GRANT(5),
+        REVOKE(2),
+        KEEP_ALIVE(6);
+
+        private final int share;
+
+        Ask(int share) {
+            this.share = share;
+        }
+    }
+
+    /** The initial number of members. */
+    static final Choice<Integer> MEMBERS = oneOf("members", 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5);
+
+    /** Whether the storage engine is durable; otherwise the store is rebuilt from images and the log. */
+    static final Choice<Boolean> DURABLE_ENGINE = chance("durable engine", 0.7);
+
+    static final Choice<Integer> SNAPSHOT_COUNT = oneOf("snapshot count", 15, 40, 120, 10_000);
+    static final Choice<Integer> CATCH_UP_ENTRIES = oneOf("catch-up entries", 1, 5, 30);
+    static final Choice<Integer> SEGMENT_BYTES = oneOf("segment bytes", 8 << 10, 32 << 10, 128 << 10);
+    static final Choice<Duration> BATCH_INTERVAL = millis("batch interval", 5, 100, 2000);
+    static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);
+    static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
+
+    /** The quota; 0 for the default, which no run reaches. */
+    static final Choice<Integer> QUOTA_BYTES = oneOf("quota bytes", 0, 0, 0, 0, 0, 0, 96 << 10, 400 << 10);
+
+    /** Whether the engine has almost no cache, and the applier pauses as soon as a few writes wait for the engine. */
+    static final Choice<Boolean> LITTLE_MEMORY = chance("little memory", 0.4);
+
+    /** By how much the clocks of a machine may be faster or slower than those of the clients. */
+    static final Choice<Double> CLOCK_DRIFT = oneOf("clock drift", 0.0, 0.0, 0.0, 0.001, 0.02, 0.25);
+
+    /** The duration of the phase with faults. */
+    static final Choice<Duration> FAULTY = new Choice<>("faulty", dice -> Duration.ofSeconds(dice.between(6, 22)));
+
+    /** The longest pause between two faults. */
+    static final Choice<Duration> CALM = millis("calm", 500, 1500, 4000);
+
+    /** The kinds of faults; one that is listed several times is more frequent. */
+    static final Choice<List<Fault>> FAULTS = new Choice<>("faults", Scenario::drawFaults);
+
+    static final Choice<Disaster> DISASTER = new Choice<>(
+            "disaster",
+            dice -> dice.chance(0.8)
+                    ? Disaster.NONE
+                    : dice.oneOf(List.of(Disaster.RESTORE, Disaster.FORCE_NEW_CLUSTER)));
+
+    /** The longest delay of a message without faults. */
+    static final Choice<Duration> LATENCY = micros("latency", 200, 2000, 20_000);
+
+    /** The longest duration of a sync without faults. */
+    static final Choice<Duration> SYNC_TIME = micros("sync time", 100, 2000, 15_000);
+
+    static final Choice<Integer> CLIENTS = oneOf("clients", 2, 3, 4, 5, 6, 7);
+    static final Choice<Integer> WATCHERS = oneOf("watchers", 1, 2, 3);
+
+    /** Whether the clients are users whose permissions change. */
+    static final Choice<Boolean> USERS = chance("users", 0.3);
+
+    /** The longest pause between two requests of a client. */
+    static final Choice<Duration> THINK = millis("think", 5, 60, 60, 400);
+
+    /** The longest pause between two reads of {@link Freshness}. */
+    static final Choice<Duration> PROBE_INTERVAL = millis("probe interval", 60, 400, 5000);
+
+    static final Choice<Data> DATA =
+            oneOf("data", Data.SMALL, Data.SMALL, Data.SMALL, Data.SMALL, Data.MANY_KEYS, Data.LARGE);
+
+    /** The number of keys that most requests use. */
+    static final Choice<Integer> HOT_KEYS = oneOf("hot keys", 2, 3, 4, 6, 8);
+
+    /** The shares of the kinds of requests. */
+    static final Choice<Map<Ask, Integer>> ASKS = new Choice<>("requests", Scenario::drawAsks);
+
+    private static final List<Choice<?>> ALL = List.of(
+            MEMBERS,
+            DURABLE_ENGINE,
+            SNAPSHOT_COUNT,
+            CATCH_UP_ENTRIES,
+            SEGMENT_BYTES,
+            BATCH_INTERVAL,
+            PRE_VOTE,
+            STRICT_RECONFIG,
+            QUOTA_BYTES,
+            LITTLE_MEMORY,
+            CLOCK_DRIFT,
+            FAULTY,
+            CALM,
+            FAULTS,
+            DISASTER,
+            LATENCY,
+            SYNC_TIME,
+            CLIENTS,
+            WATCHERS,
+            USERS,
+            THINK,
+            PROBE_INTERVAL,
+            DATA,
+            HOT_KEYS,
+            ASKS);
+
+    private final long seed;
+    private final Map<String, Object> values;
+
+    private Scenario(long seed, Map<String, Object> values) {
+        this.seed = seed;
+        this.values = values;
     }
 
     /** Returns the scenario of the seed. */
     public static Scenario of(long seed) {
-        var dice = new Dice(seed, "scenario");
-        int members = dice.oneOf(List.of(1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5));
-        var faults = EnumSet.noneOf(Fault.class);
-        for (var fault : Fault.values()) {
-            if (fault != Fault.ENGINE_SWITCH && dice.chance(0.4)) {
-                faults.add(fault);
-            }
-        }
-        if (new Dice(seed, "engine switch").chance(0.3)) {
-            faults.add(Fault.ENGINE_SWITCH);
-        }
-        int clients = (int) dice.between(2, 7);
-        return new Scenario(
-                seed,
-                members,
-                dice.chance(0.5),
-                dice.oneOf(List.of(15, 40, 120, 10_000)),
-                dice.oneOf(List.of(1, 5, 30)),
-                dice.oneOf(List.of(8 << 10, 32 << 10, 128 << 10)),
-                dice.oneOf(List.of(Duration.ofMillis(5), Duration.ofMillis(100), Duration.ofSeconds(2))),
-                dice.chance(0.8),
-                dice.between(Duration.ofSeconds(8), Duration.ofSeconds(30)),
-                dice.oneOf(List.of(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofSeconds(8))),
-                faults,
-                dice.oneOf(List.of(Duration.ofNanos(200_000), Duration.ofMillis(2), Duration.ofMillis(20))),
-                dice.oneOf(List.of(Duration.ofNanos(100_000), Duration.ofMillis(2), Duration.ofMillis(15))),
-                clients,
-                (int) dice.between(1, 3),
-                (int) dice.between(2, 8),
-                dice.oneOf(List.of(Duration.ofMillis(5), Duration.ofMillis(60), Duration.ofMillis(400))));
+        var values = new LinkedHashMap<String, Object>();
+        ALL.forEach(choice -> values.put(choice.name(), choice.draw().apply(new Dice(seed, choice.name()))));
+        return new Scenario(seed, values);
     }
 
-    /**
-     * Returns the number of writes that triggers a commit. It is small for engine switches, which copy data in pieces of this size, so that there are several
-     * pieces.
-     */
-    int batchLimit() {
-        return has(Fault.ENGINE_SWITCH) ? 4 : 0;
+    /** Returns the seed. */
+    public long seed() {
+        return seed;
     }
 
-    /** Returns whether the clients are users whose permissions change. */
-    boolean hasUsers() {
-        return new Dice(seed, "users").chance(0.3);
+    @SuppressWarnings("unchecked") // only a choice itself, and with(), store values under its name
+    <T> T get(Choice<T> choice) {
+        return (T) java.util.Objects.requireNonNull(values.get(choice.name()), choice.name());
+    }
+
+    /** Returns this scenario with another value of a parameter. */
+    <T> Scenario with(Choice<T> choice, T value) {
+        var changed = new LinkedHashMap<>(values);
+        changed.put(choice.name(), value);
+        return new Scenario(seed, changed);
     }
 
     boolean has(Fault fault) {
-        return faults.contains(fault);
+        return get(FAULTS).contains(fault);
+    }
+
+    @Override
+    public String toString() {
+        return "seed " + seed + ": "
+                + values.entrySet().stream()
+                        .map(each -> each.getKey() + " " + each.getValue())
+                        .collect(Collectors.joining("; "));
+    }
+
+    private static List<Fault> drawFaults(Dice dice) {
+        double density = dice.oneOf(List.of(0.1, 0.25, 0.5));
+        var faults = new ArrayList<Fault>();
+        for (var fault : Fault.values()) {
+            if (dice.chance(density)) {
+                faults.addAll(java.util.Collections.nCopies(dice.chance(0.25) ? 4 : 1, fault));
+            }
+        }
+        return List.copyOf(faults);
+    }
+
+    private static Map<Ask, Integer> drawAsks(Dice dice) {
+        var shares = new LinkedHashMap<Ask, Integer>();
+        for (var ask : Ask.values()) {
+            shares.put(ask, ask.share * dice.oneOf(ask == Ask.PUT ? List.of(1, 2) : List.of(0, 1, 1, 1, 3)));
+        }
+        return java.util.Collections.unmodifiableMap(shares);
+    }
+
+    /** Returns the usual shares of the kinds of requests. */
+    static Map<Ask, Integer> usualAsks() {
+        var shares = new LinkedHashMap<Ask, Integer>();
+        Arrays.stream(Ask.values()).forEach(ask -> shares.put(ask, ask.share));
+        return shares;
+    }
+
+    @SafeVarargs
+    @SuppressWarnings("varargs")
+    private static <T> Choice<T> oneOf(String name, T... values) {
+        var list = List.of(values);
+        return new Choice<>(name, dice -> dice.oneOf(list));
+    }
+
+    private static Choice<Boolean> chance(String name, double probability) {
+        return new Choice<>(name, dice -> dice.chance(probability));
+    }
+
+    private static Choice<Duration> millis(String name, long... values) {
+        return new Choice<>(name, dice -> Duration.ofMillis(values[dice.below(values.length)]));
+    }
+
+    private static Choice<Duration> micros(String name, long... values) {
+        return new Choice<>(name, dice -> Duration.ofNanos(1000 * values[dice.below(values.length)]));
     }
 }

@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.raft.Message;
 
 /** The simulated network between the machines. Each direction between two machines can lose, duplicate, delay and reorder messages independently. */
 final class SimNetwork {
@@ -23,6 +25,7 @@ final class SimNetwork {
     private final Duration latency;
     private final Map<String, SimTransport> listening = new HashMap<>();
     private final Map<Wire, Long> lastArrivals = new HashMap<>();
+    private final Map<String, Message.VoteResponse> votes = new HashMap<>();
     private final Set<Wire> cut = new HashSet<>();
 
     private Consumer<String> electionWatcher = machine -> {};
@@ -36,7 +39,7 @@ final class SimNetwork {
         this.nanos = nanos;
         this.dice = new Dice(scenario.seed(), "network");
         this.trace = trace;
-        this.latency = scenario.latency();
+        this.latency = scenario.get(Scenario.LATENCY);
     }
 
     // ------------------------------------------------------------ who is there
@@ -96,6 +99,15 @@ final class SimNetwork {
 
     void electionOn(String machine) {
         electionWatcher.accept(machine);
+    }
+
+    void voted(String machine, Message.VoteResponse vote) {
+        votes.put(machine, vote);
+    }
+
+    /** Returns the last vote that a machine has granted. */
+    Optional<Message.VoteResponse> lastVoteOf(String machine) {
+        return Optional.ofNullable(votes.get(machine));
     }
 
     void cut(String from, String to) {

@@ -141,8 +141,10 @@ final class SimTransport implements Transport {
             return;
         }
         network.trace().add(() -> machine + " > " + target.machine() + " " + Describe.message(message));
-        if ((message instanceof Message.VoteRequest request && !request.preVote())
-                || (message instanceof Message.VoteResponse response && response.granted() && !response.preVote())) {
+        if (message instanceof Message.VoteRequest request && !request.preVote()) {
+            network.electionOn(machine);
+        } else if (message instanceof Message.VoteResponse response && response.granted() && !response.preVote()) {
+            network.voted(machine, response);
             network.electionOn(machine);
         }
         // Do not duplicate forwarded proposals, because a real stream delivers them at most once.

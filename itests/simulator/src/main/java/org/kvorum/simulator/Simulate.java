@@ -70,7 +70,7 @@ public final class Simulate implements Callable<Integer> {
 
     private int one(long number, PrintWriter out) {
         long start = environment.ticker().nanos();
-        var report = World.run(Scenario.of(number), Sabotage.NONE, !quiet);
+        var report = Run.of(Scenario.of(number), Sabotage.NONE, !quiet);
         long nanos = environment.ticker().nanos() - start;
         report.trace().forEach(out::println);
         print(report, out);
@@ -96,8 +96,11 @@ public final class Simulate implements Callable<Integer> {
         long failures = 0;
         for (long i = 0; i < count && environment.ticker().nanos() - end < 0; i++) {
             long cpu = Statistics.cpuNanos();
-            var report = World.run(Scenario.of(first + i), Sabotage.NONE, false);
+            var report = Run.of(Scenario.of(first + i), Sabotage.NONE, false);
             sum.add(report, Statistics.cpuNanos() - cpu);
+            if (report.undecided()) {
+                out.println("undecided: seed " + (first + i));
+            }
             if (!report.isClean()) {
                 failures++;
                 print(report, out);
@@ -112,8 +115,12 @@ public final class Simulate implements Callable<Integer> {
             }
         }
         out.println(sum.line() + ", " + failures + " failed");
+        sum.counts().forEach((event, times) -> out.printf(Locale.ROOT, "%10d %s%n", times, event));
+        if (sum.hasTooManyUndecided()) {
+            out.println("FAILED: more than one history in a hundred is undecided");
+        }
         out.flush();
-        return failures == 0 ? 0 : 1;
+        return failures == 0 && !sum.hasTooManyUndecided() ? 0 : 1;
     }
 
     private static void print(Report report, PrintWriter out) {

@@ -2,19 +2,22 @@
 package org.kvorum.simulator;
 
 import java.lang.management.ManagementFactory;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.kvorum.api.env.Ticker;
-import org.kvorum.checker.history.Operation;
 
 /** The amount and the speed of the simulation. */
 public final class Statistics {
+    private static final int RUNS_PER_UNDECIDED_MIN = 100;
+
     private final Ticker ticker;
     private final long start;
     private long runs;
     private long undecided;
     private long steps;
-    private long operations;
-    private long unknown;
+    private final Map<String, Long> counts = new TreeMap<>();
     private long virtualNanos;
     private long cpuNanos;
 
@@ -35,16 +38,23 @@ public final class Statistics {
         runs++;
         undecided += report.undecided() ? 1 : 0;
         steps += report.steps();
-        operations += report.history().operations().size();
-        unknown += report.history().operations().stream()
-                .filter(Operation::isUnknown)
-                .count();
+        report.counts().forEach((event, count) -> counts.merge(event, count, Long::sum));
         virtualNanos += report.virtualTime().toNanos();
     }
 
     /** Returns how many times faster than real time the simulation runs on one processor, including the checks. */
-    public double speed() {
+    private double speed() {
         return virtualNanos / (double) Math.max(1, cpuNanos);
+    }
+
+    /** Returns whether more than one history in a hundred is undecided. The checkers have then seen too little to call the runs correct. */
+    public boolean hasTooManyUndecided() {
+        return (runs + RUNS_PER_UNDECIDED_MIN - 1) / RUNS_PER_UNDECIDED_MIN < undecided;
+    }
+
+    /** Returns how often each of the counted events happened in all runs. */
+    public Map<String, Long> counts() {
+        return Collections.unmodifiableMap(counts);
     }
 
     /** Returns a line for people. */
@@ -52,14 +62,12 @@ public final class Statistics {
         double seconds = (ticker.nanos() - start) / 1e9;
         return String.format(
                 Locale.ROOT,
-                "%d seeds (%d undecided) in %.0f s: %.1f h of virtual time (%.0f times as fast as the processor time it took), %d requests (%d of unknown outcome), %d steps",
+                "%d seeds (%d undecided) in %.0f s: %.1f h of virtual time (%.0f times as fast as the processor time it took), %d steps",
                 runs,
                 undecided,
                 seconds,
                 virtualNanos / 3.6e12,
                 speed(),
-                operations,
-                unknown,
                 steps);
     }
 }

@@ -2,8 +2,10 @@
 package org.kvorum.simulator;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -14,6 +16,7 @@ final class Trace {
     private final LongSupplier nanos;
     private final boolean kept;
     private final List<String> lines = new ArrayList<>();
+    private final Map<String, Long> counts = new HashMap<>();
     private long hash = 0xcbf29ce484222325L;
     private long steps;
 
@@ -35,6 +38,15 @@ final class Trace {
             long at = nanos.getAsLong();
             lines.add(String.format(Locale.ROOT, "%3d.%06d %s", at / 1_000_000_000, at / 1000 % 1_000_000, line.get()));
         }
+    }
+
+    /** Counts an event, to show that the runs reach it. */
+    void count(String event) {
+        counts.merge(event, 1L, Long::sum);
+    }
+
+    Map<String, Long> counts() {
+        return counts;
     }
 
     void mix(long value) {

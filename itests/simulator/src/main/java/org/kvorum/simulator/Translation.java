@@ -231,7 +231,7 @@ final class Translation {
         return encoded == null ? null : kv(encoded);
     }
 
-    private static KeyValue kv(Bytes encoded) {
+    static KeyValue kv(Bytes encoded) {
         var kv = org.kvorum.command.KeyValue.decode(encoded);
         return new KeyValue(kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
     }

@@ -66,18 +66,19 @@ final class Watching {
         this.loop = world.loop();
         this.recorder = world.recorder();
         this.number = number;
-        this.dice = new Dice(world.scenario().seed(), "watcher " + number);
+        this.dice = world.dice("watcher " + number);
         for (int i = 1 + dice.below(3); i > 0; i--) {
-            wishes.add(new Wish(
-                    keys(), dice.chance(0.5), dice.chance(0.1), dice.chance(0.1), dice.chance(0.3), dice.below(3)));
+            long next =
+                    dice.chance(0.3) ? 0 : world.startRevision() + dice.between(world.startRevision() == 1 ? 0 : 1, 1);
+            wishes.add(new Wish(keys(), dice.chance(0.5), dice.chance(0.1), dice.chance(0.1), dice.chance(0.3), next));
         }
     }
 
     private KeyRange keys() {
-        var key = Bytes.utf8("k" + dice.below(world.scenario().keys()));
+        var key = Bytes.utf8("k" + dice.below(world.scenario().get(Scenario.HOT_KEYS)));
         return switch (dice.below(4)) {
             case 0 -> KeyRange.single(key);
-            case 1 -> new KeyRange(key, Bytes.utf8("k" + world.scenario().keys()));
+            case 1 -> new KeyRange(key, Bytes.utf8("k9"));
             default -> KeyRange.all();
         };
     }
@@ -209,7 +210,7 @@ final class Watching {
         private Authorization.Sent ask(Wish wish) {
             var member = machine.process().orElseThrow();
             var caller = Caller.process();
-            if (world.scenario().hasUsers() && !finishing) {
+            if (world.scenario().get(Scenario.USERS) && !finishing) {
                 caller = member.auth().isEnabled()
                         ? member.auth().identify("", Administrator.userOf(number))
                         : Caller.unknown();

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
@@ -16,151 +24,203 @@ import org.kvorum.checker.FinalState;
 import org.kvorum.checker.HistoryChecker;
 import org.kvorum.checker.LeaseChecker;
 import org.kvorum.checker.LinearizabilityChecker;
-import org.kvorum.checker.Violation;
 import org.kvorum.checker.history.HistoryRecorder;
+import org.kvorum.checker.history.Outcome;
+import org.kvorum.checker.history.Request;
+import org.kvorum.checker.history.Response;
+import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.env.sim.Simulation;
+import org.kvorum.env.sim.SimEnvironment;
 
-/** A run of a scenario: creates a cluster, its clients and the faults, and checks the results. */
-public final class World {
+/** One cluster with its clients and its faults, from its start to the check of its history. */
+final class World {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
     private static final Duration HEALING_MAX = Duration.ofSeconds(30);
     private static final int FAREWELLS_MAX = 3;
-    private static final Duration CALM_AFTER = Duration.ofSeconds(3);
+    private static final Duration CALM_AFTER = Duration.ofMillis(1500);
+
     /** Clients and members share the virtual clock, but each call of the clients' clock advances it by a small step. */
     private static final long LEASE_SLACK_NANOS = 1_000_000;
 
-    private static final Duration HANDOVER_TIME = Duration.ofMillis(700);
-    private static final int VIOLATIONS_MAX = 20;
+    private static final long FREE_BYTES_MAX = 12L * Database.PAGE_BYTES;
     private static final long CANDIDATES_MAX = 300_000;
 
+    private final Run run;
     private final Scenario scenario;
-    private final Sabotage sabotage;
-    private final Set<String> retired = new HashSet<>();
-    private final Simulation simulation;
     private final Trace trace;
-    private final HistoryRecorder recorder = new HistoryRecorder();
-    private final Clock clock;
+    private final int generation;
+    private final Dice dice;
+    private final SimEnvironment outside;
     private final EventLoop loop;
     private final SimNetwork network;
+    private final Set<String> retired = new HashSet<>();
     private final List<Machine> machines = new ArrayList<>();
     private final List<Client> clients = new ArrayList<>();
     private final List<Watching> watchers = new ArrayList<>();
-    private final List<Violation> violations = new ArrayList<>();
     private final Invariants invariants;
     private final Authorization authorization = new Authorization(this);
-    private final Dice dice;
+    private final Witness witness = new Witness(this);
+    private final Freshness freshness;
+    private final Reshaping reshaping;
     private final Faults faults;
-    private boolean looking = true;
-    private boolean undecided;
 
-    private World(Scenario scenario, Sabotage sabotage, boolean traced) {
-        this.scenario = scenario;
-        this.sabotage = sabotage;
-        this.simulation = new Simulation(scenario.seed());
-        this.trace = new Trace(simulation::nanos, traced);
+    private HistoryRecorder recorder = new HistoryRecorder();
+    private long startRevision = 1;
+    private int readers;
+    private LongReader.@Nullable Backup backup;
+
+    private World(Run run, int generation) {
+        this.run = run;
+        this.scenario = run.scenario;
+        this.trace = run.trace;
+        this.generation = generation;
+        this.dice = dice("world");
         this.invariants = new Invariants(trace, message -> violation("invariant", message));
-        this.clock = new Clock(simulation::nanos);
-        this.dice = new Dice(scenario.seed(), "world");
-        simulation.setObserver(trace::step);
-        this.loop = simulation.newEnvironment("world").newEventLoop("world", this::broken);
-        this.network = new SimNetwork(
-                simulation.newEnvironment("network").newEventLoop("network", this::broken),
-                simulation::nanos,
-                scenario,
-                trace);
-        build();
-        this.faults = new Faults(this, network);
+        this.outside = run.simulation.newEnvironment("world");
+        this.loop = outside.newEventLoop("clients", this::broken);
+        this.network =
+                new SimNetwork(outside.newEventLoop("network", this::broken), run.simulation::nanos, scenario, trace);
+        this.freshness = new Freshness(this);
+        this.reshaping = new Reshaping(this);
+        this.faults = new Faults(this, network, reshaping);
     }
 
-    /** Runs the scenario. */
-    public static Report run(Scenario scenario, Sabotage sabotage, boolean traced) {
-        return new World(scenario, sabotage, traced).run();
-    }
-
-    private void build() {
-        var initial = new ArrayList<String>();
-        for (int i = 1; i <= scenario.members(); i++) {
-            initial.add("m" + i + "=" + peerUrl(i));
+    /** Runs the clusters of a run until the end, or until the first violation. */
+    static void live(Run run) throws IOException {
+        var world = new World(run, 0);
+        world.addFounders("etcd-cluster");
+        world.startClients();
+        world.startMembers();
+        var disaster = run.scenario.get(Scenario.DISASTER);
+        var faulty = run.scenario.get(Scenario.FAULTY);
+        if (disaster != Scenario.Disaster.NONE) {
+            faulty = Duration.ofNanos(faulty.toNanos() / 2);
+            world.suffer(faulty);
+            world = disaster == Scenario.Disaster.RESTORE ? world.restore() : world.forceNewCluster();
         }
-        for (int i = 1; i <= scenario.members(); i++) {
-            var arguments = List.of(
-                    "--name=m" + i,
-                    "--listen-peer-urls=" + peerUrl(i),
-                    "--initial-advertise-peer-urls=" + peerUrl(i),
-                    "--initial-cluster=" + String.join(",", initial));
-            machines.add(new Machine(simulation, scenario, trace, sabotage, network, "m" + i, true, () -> arguments));
+        world.suffer(faulty);
+        world.heal();
+        if (run.isClean() && world.reshaping.isStranded()) {
+            run.trace.count("clusters that lost the quorum by a removal");
+            world = world.forceNewCluster();
+            world.heal();
         }
-        var leases = new ArrayList<Long>();
-        for (int i = 0; i < scenario.clients(); i++) {
-            clients.add(new Client(this, i, machines.get(i % machines.size()), leases));
-        }
-        for (int i = 0; i < scenario.watchers(); i++) {
-            watchers.add(new Watching(this, 500 + i));
-        }
+        world.end();
     }
 
     static String peerUrl(int number) {
         return "http://10.0.0." + number + ":2380";
     }
 
-    // ------------------------------------------------------------ the run
-
-    private Report run() {
-        machines.forEach(machine -> loop.schedule(dice.millis(0, 300), () -> found(machine)));
-        loop.schedule(LOOK_INTERVAL, this::look);
-        clients.forEach(Client::start);
-        watchers.forEach(Watching::start);
-        if (scenario.hasUsers()) {
-            loop.execute(new Administrator(this)::start);
-        }
-        if (!goUntil(
-                        () -> machines.stream()
-                                .allMatch(machine -> machine.member().isPresent()),
-                        HEALING_MAX)
-                && violations.isEmpty()) {
-            violation("convergence", "the members do not get together at first: " + statuses());
-        }
-        loop.execute(faults::start);
-        go(scenario.faulty());
-        if (violations.isEmpty()) {
-            end();
-        }
-        if (violations.isEmpty()) {
-            judge();
-        }
-        return new Report(
-                scenario,
-                violations,
-                undecided,
-                recorder.history(),
-                trace.lines(),
-                trace.hash(),
-                trace.steps(),
-                Duration.ofNanos(simulation.nanos()));
+    private String founders() {
+        return IntStream.rangeClosed(1, scenario.get(Scenario.MEMBERS))
+                .mapToObj(i -> "m" + i + "=" + peerUrl(i))
+                .collect(Collectors.joining(","));
     }
 
-    /** Ends all faults and waits until all members and watchers have caught up. */
-    private void end() {
+    private void addFounders(String token) {
+        for (int i = 1; i <= scenario.get(Scenario.MEMBERS); i++) {
+            var arguments = List.of("--initial-cluster=" + founders(), "--initial-cluster-token=" + token);
+            machines.add(new Machine(run, network, i, true, () -> arguments));
+        }
+    }
+
+    // ------------------------------------------------------------ the phases
+
+    private void startMembers() {
+        machines.forEach(machine -> loop.schedule(dice.millis(0, 300), () -> found(machine)));
+        loop.schedule(LOOK_INTERVAL, this::look);
+        if (!goUntil(this::isFounded, HEALING_MAX) && run.isClean()) {
+            violation("convergence", "the members do not get together at first: " + statuses());
+        }
+    }
+
+    private boolean isFounded() {
+        return machines.stream().allMatch(machine -> machine.member().isPresent());
+    }
+
+    private void startClients() {
+        var leases = new ArrayList<Long>();
+        for (int i = 0; i < scenario.get(Scenario.CLIENTS); i++) {
+            clients.add(new Client(this, i, machines.get(i % machines.size()), leases));
+        }
+        for (int i = 0; i < scenario.get(Scenario.WATCHERS); i++) {
+            watchers.add(new Watching(this, 500 + i));
+        }
+        clients.forEach(Client::start);
+        watchers.forEach(Watching::start);
+        freshness.start();
+        if (scenario.get(Scenario.USERS)) {
+            loop.execute(new Administrator(this)::start);
+        }
+    }
+
+    private void suffer(Duration duration) {
+        loop.execute(faults::start);
+        go(duration);
+    }
+
+    /** Ends all faults, and waits until the members agree. */
+    private void heal() {
         loop.execute(() -> {
             trace.add(() -> "healing");
             faults.heal();
         });
         go(CALM_AFTER);
+        goUntil(this::isConverged, HEALING_MAX);
+    }
+
+    /** Waits until all members and watchers have caught up, and checks the history. */
+    private void end() {
+        if (!run.isClean()) {
+            return;
+        }
         clients.forEach(Client::stop);
         watchers.forEach(Watching::finish);
         go(CALM_AFTER);
-        for (int i = 0; i < FAREWELLS_MAX && violations.isEmpty() && !isOver(); i++) {
+        for (int i = 0; i < FAREWELLS_MAX && run.isClean() && (i == 0 || !isOver()); i++) {
             // A watch that starts after the last revision receives nothing until there is another one.
             clients.get(0).sayGoodbye();
-            goUntil(() -> isOver(), HEALING_MAX);
+            goUntil(this::isOver, HEALING_MAX);
         }
-        if (violations.isEmpty() && !isConverged()) {
+        if (run.isClean() && !isConverged()) {
             violation("convergence", "the members do not come together when all is well again: " + statuses());
-        } else if (violations.isEmpty() && !isOver()) {
+        } else if (run.isClean() && !clients.get(0).isIdle()) {
+            violation("convergence", "the members take no write when all is well again: " + statuses());
+        } else if (run.isClean() && !isOver()) {
             violation(
                     "watch", "not all watches get to revision " + revision() + " when all is well again: " + watchers);
+        }
+        if (run.isClean()) {
+            hashAll();
+            machines.forEach(Machine::countPages);
+            judge(List.of(commonState()));
+        }
+        if (run.isClean()) {
+            checkSize(dice.oneOf(machines));
+        }
+    }
+
+    /** Checks that the member reports the size of its file, and that a defragmentation makes it small, even if a backup is being read at first. */
+    private void checkSize(Machine machine) {
+        var member = machine.member().orElseThrow();
+        if (member.status().dbSizeBytes() < machine.databaseBytes()) {
+            violation(
+                    "size",
+                    machine.name() + " reports and limits " + member.status().dbSizeBytes()
+                            + " bytes, but its database has " + machine.databaseBytes());
+        }
+        new LongReader(this, machine, dice.millis(0, 300)).readBackup(member);
+        go(LOOK_INTERVAL);
+        long inUse = member.status().dbSizeInUseBytes();
+        var done = member.defragment();
+        if (!goUntil(done::isDone, HEALING_MAX) || done.isCompletedExceptionally()) {
+            violation("size", machine.name() + " does not defragment when all is well: " + done);
+        } else if (inUse + inUse / 2 + FREE_BYTES_MAX < machine.databaseBytes()) {
+            violation(
+                    "size",
+                    machine.name() + " has " + machine.databaseBytes() + " bytes for " + inUse + " in use afterwards");
         }
     }
 
@@ -170,19 +230,105 @@ public final class World {
                 && watchers.stream().allMatch(watching -> watching.isCompleteUpTo(revision()));
     }
 
+    // ------------------------------------------------------------ disasters
+
+    /** Loses all members, and returns a cluster that is restored from the last backup. Returns this one if there is no backup. */
+    private World restore() throws IOException {
+        leader().ifPresent(machine ->
+                machine.member().ifPresent(new LongReader(this, machine, Duration.ZERO)::readBackup));
+        goUntil(() -> backup != null, CALM_AFTER);
+        var source = backup;
+        if (source == null || !run.isClean()) {
+            return this;
+        }
+        perish();
+        trace.count("restores");
+        var heir = new World(run, generation + 1);
+        heir.addFounders("restored");
+        var cluster = new BackendMembershipFactory().initial(founders(), "restored");
+        for (var machine : heir.machines) {
+            Restore.write(
+                    machine.environment().disk(),
+                    source.database(),
+                    cluster,
+                    machine.name(),
+                    scenario.get(Scenario.SEGMENT_BYTES));
+        }
+        heir.inherit(this, source.revision());
+        return heir;
+    }
+
+    /** Loses all members but one, and returns the cluster that it makes with {@code --force-new-cluster}. Returns this one if no member is fit for that. */
+    private World forceNewCluster() {
+        var fit = machines.stream()
+                .filter(machine -> machine.member().isPresent() && !machine.mayFail())
+                .filter(machine -> machine.member().stream().anyMatch(Reshaping::knowsItself))
+                .toList();
+        if (fit.isEmpty() || !run.isClean()) {
+            return this;
+        }
+        var survivor = dice.oneOf(fit);
+        survivor.heal();
+        // After a crash, a member may not know that its last entries were committed. It discards them then.
+        long least = 1;
+        if (dice.chance(0.5) && survivor.resign().isDone()) {
+            least = survivor.member().orElseThrow().store().revision();
+            survivor.stop();
+        }
+        perish();
+        trace.count("forced clusters");
+        var heir = new World(run, generation + 1);
+        heir.reshaping.continueAfter(reshaping);
+        heir.machines.add(survivor.forced(heir.network));
+        heir.inherit(this, least);
+        return heir;
+    }
+
+    private void perish() {
+        trace.add(() -> "the cluster is lost");
+        machines.forEach(dice.chance(0.5) ? this::kill : this::crash);
+        outside.kill();
+    }
+
+    /** Starts the members. Their first state must be one that the lost cluster has had, at this revision or later. */
+    private void inherit(World lost, long least) {
+        long begun = run.clock.now();
+        startMembers();
+        if (!goUntil(this::isConverged, HEALING_MAX)) {
+            violation("convergence", "the members do not come together after the disaster: " + statuses());
+            return;
+        }
+        var first = commonState();
+        if (first.revision() < least) {
+            violation("durability", "the new cluster begins at revision " + first.revision() + ", not at " + least);
+        }
+        lost.recordState(
+                begun,
+                new Response.Ranged(first.revision(), first.kvs(), first.kvs().size()));
+        lost.judge(List.of());
+        startRevision = first.revision();
+        recorder = new HistoryRecorder(startRevision, first.kvs());
+        startClients();
+    }
+
+    // ------------------------------------------------------------ the steps
+
     private void go(Duration duration) {
         goUntil(() -> false, duration);
     }
 
-    private boolean goUntil(java.util.function.BooleanSupplier condition, Duration timeout) {
-        return simulation.runUntil(() -> afterStep() || condition.getAsBoolean(), timeout) && violations.isEmpty();
+    private boolean goUntil(BooleanSupplier condition, Duration timeout) {
+        return run.isClean()
+                && run.simulation.runUntil(() -> afterStep() || condition.getAsBoolean(), timeout)
+                && run.isClean();
     }
 
     /** Cleans up after members that ended in the last step; returns whether to stop. */
     private boolean afterStep() {
+        boolean users = scenario.get(Scenario.USERS);
         for (int i = 0; i < machines.size(); i++) {
             var machine = machines.get(i);
-            if (scenario.hasUsers()) {
+            if (users) {
                 machine.process().ifPresent(member -> authorization.observe(machine, member));
             }
             if (machine.isRunning()) {
@@ -196,22 +342,20 @@ public final class World {
                 }
             }
         }
-        return !violations.isEmpty();
+        return !run.isClean();
     }
 
-    private static String stack(Throwable cause) {
-        var text = new java.io.StringWriter();
-        cause.printStackTrace(new java.io.PrintWriter(text));
+    static String stack(Throwable cause) {
+        var text = new StringWriter();
+        cause.printStackTrace(new PrintWriter(text));
         return text.toString();
     }
 
     private void look() {
-        if (looking) {
-            loop.schedule(LOOK_INTERVAL, this::look);
-            machines.forEach(invariants::check);
-            if (dice.chance(0.05)) {
-                hashAll();
-            }
+        loop.schedule(LOOK_INTERVAL, this::look);
+        machines.forEach(invariants::check);
+        if (dice.chance(scenario.get(Scenario.DATA) == Scenario.Data.SMALL ? 0.03 : 0.005)) {
+            hashAll();
         }
     }
 
@@ -233,6 +377,7 @@ public final class World {
             }
             var status = member.get().status();
             if (status.leader() == 0
+                    || member.get().fault().isPresent()
                     || status.appliedIndex() != status.committedIndex()
                     || (applied >= 0 && applied != status.appliedIndex())) {
                 return false;
@@ -246,7 +391,8 @@ public final class World {
         return machines.stream()
                 .map(machine -> machine.name() + ": "
                         + machine.process()
-                                .map(member -> String.valueOf(member.status()))
+                                .map(member -> member.status() + ", " + member.fault() + ", with "
+                                        + Reshaping.describe(member))
                                 .orElse("down"))
                 .toList();
     }
@@ -261,52 +407,53 @@ public final class World {
 
     // ------------------------------------------------------------ the verdict
 
-    private void judge() {
-        looking = false;
-        hashAll();
-        var finals = machines.stream()
-                .flatMap(machine -> machine.member().stream().map(member -> finalState(machine, member)))
+    /** Returns the keys of the members, and checks that all have the same. */
+    private FinalState commonState() {
+        var states = machines.stream()
+                .flatMap(machine -> machine.member().stream().map(member -> stateOf(machine, member)))
                 .toList();
-        for (var end : finals) {
-            if (end.revision() != finals.get(0).revision()
-                    || !end.kvs().equals(finals.get(0).kvs())) {
-                violation("convergence", "members differ at the end: " + end + " and " + finals.get(0));
+        var first = states.get(0);
+        for (var state : states) {
+            if (state.revision() != first.revision() || !state.kvs().equals(first.kvs())) {
+                violation("convergence", "members differ: " + state + " and " + first);
             }
         }
-        var checker =
-                new HistoryChecker(new LinearizabilityChecker(CANDIDATES_MAX), new LeaseChecker(LEASE_SLACK_NANOS));
-        // The final states are all equal, so one is enough.
-        for (var violation : checker.check(recorder.history(), finals.subList(0, 1))) {
-            if (violation.message().startsWith("undecided")) {
-                // There are too many requests of unknown outcome to decide; no violation was found.
-                undecided = true;
-            } else {
-                violations.add(violation);
-            }
-        }
+        return first;
     }
 
-    private static FinalState finalState(Machine machine, Member member) {
+    private static FinalState stateOf(Machine machine, Member member) {
         var all = KeyRange.prefix(Bytes.EMPTY);
         var rows = (RangeResult.Rows) member.store().range(RangeRequest.of(all.key(), all.rangeEnd()));
         return new FinalState(machine.name(), rows.revision(), Translation.kvs(rows.kvs()));
     }
 
+    private void judge(List<FinalState> ends) {
+        witness.testify(recorder, startRevision);
+        // A leader with a fast clock ends a lease early.
+        double drift = scenario.get(Scenario.CLOCK_DRIFT);
+        long slack = LEASE_SLACK_NANOS + (long) (Client.TTL_SECONDS_MAX * 1e9 * drift / (1 + drift));
+        var checker = new HistoryChecker(new LinearizabilityChecker(CANDIDATES_MAX), new LeaseChecker(slack));
+        var history = recorder.history();
+        run.judged(history, checker.check(history, ends));
+    }
+
     void violation(String checker, String message) {
-        if (violations.size() < VIOLATIONS_MAX) {
-            trace.add(() -> "VIOLATION " + checker + ": " + message);
-            violations.add(new Violation(checker, message, 0, List.of()));
-        }
+        run.violation(checker, message);
     }
 
     private void broken(Throwable cause) {
         violation("simulator", stack(cause));
     }
 
-    // ------------------------------------------------------------ for those who live in it
+    // ------------------------------------------------------------ for clients and faults
 
     Scenario scenario() {
         return scenario;
+    }
+
+    /** Returns the random numbers for a purpose in this cluster. */
+    Dice dice(String purpose) {
+        return new Dice(scenario.seed(), purpose + " " + generation);
     }
 
     Trace trace() {
@@ -317,12 +464,32 @@ public final class World {
         return recorder;
     }
 
+    /** Returns the revision at which the history begins. The checker knows nothing about earlier ones. */
+    long startRevision() {
+        return startRevision;
+    }
+
+    /** Adds all keys at a revision to the history, as a serializable read that ends now. */
+    void recordState(long begun, Response.Ranged state) {
+        var all = Request.Range.serializable(org.kvorum.checker.history.KeyRange.all());
+        int id = recorder.invoke(-2 - readers++, begun, all);
+        recorder.complete(id, run.clock.now(), new Outcome.Done(state));
+    }
+
+    void keep(LongReader.Backup newest) {
+        backup = newest;
+    }
+
     Authorization authorization() {
         return authorization;
     }
 
+    Freshness freshness() {
+        return freshness;
+    }
+
     Clock clock() {
-        return clock;
+        return run.clock;
     }
 
     EventLoop loop() {
@@ -337,13 +504,13 @@ public final class World {
     Optional<Machine> leader() {
         return machines.stream()
                 .filter(machine -> machine.member().filter(Member::isLeader).isPresent())
-                .max(java.util.Comparator.comparingLong(
+                .max(Comparator.comparingLong(
                         machine -> machine.member().map(Member::term).orElse(0L)));
     }
 
     /** Adds a machine for a joining member. */
-    void add(String name, Supplier<List<String>> arguments) {
-        var machine = new Machine(simulation, scenario, trace, sabotage, network, name, false, arguments);
+    void add(int number, Supplier<List<String>> arguments) {
+        var machine = new Machine(run, network, number, false, arguments);
         machines.add(machine);
         start(machine);
     }
@@ -365,20 +532,39 @@ public final class World {
 
     /** Starts a founder for the first time, perhaps with a power failure during the start. */
     private void found(Machine machine) {
-        var luck = new Dice(scenario.seed(), "first start of " + machine.name());
+        var luck = dice("first start of " + machine.name());
         if (scenario.has(Fault.POWER) && luck.chance(0.5)) {
-            machine.crashSoon(luck.below(60));
+            machine.crashSoon(luck.below(generation == 0 ? 60 : 12));
         }
         start(machine);
     }
 
     void start(Machine machine) {
-        if (!machine.isRunning() && machines.contains(machine)) {
+        if (!machine.isRunning()
+                && machines.contains(machine)
+                && faults.damages().allowsStart(machine)) {
             machine.start().ifPresent(reason -> violation("member", reason));
-            if (!machine.isRunning()) {
+            if (machine.isRunning()) {
+                witness.attend(machine);
+                checkVote(machine);
+                faults.damages().started(machine);
+            } else {
+                network.processEnded(machine.name(), true);
                 loop.schedule(dice.millis(100, 1000), () -> start(machine));
             }
         }
+    }
+
+    /** Checks that a member which has just started knows the last vote that it has granted. */
+    private void checkVote(Machine machine) {
+        network.lastVoteOf(machine.name()).ifPresent(vote -> {
+            var unused = machine.process().orElseThrow().raft().thenAccept(status -> {
+                var state = status.hardState();
+                if (state.term() < vote.term() || (state.term() == vote.term() && state.vote() != vote.to())) {
+                    violation("invariant", machine.name() + " has sent " + vote + ", but starts with " + state);
+                }
+            });
+        });
     }
 
     void kill(Machine machine) {
@@ -395,36 +581,16 @@ public final class World {
         }
     }
 
-    /**
-     * Stops a member in an orderly way. If it leads, transfers leadership first. The member would do that itself, but it would block until then, and the
-     * simulation with it.
-     */
+    /** Stops a member in an orderly way, after it has handed over its leadership, and starts it again later. */
     void stop(Machine machine) {
-        var member = machine.member();
-        if (member.isPresent() && member.get().isLeader()) {
-            machines.stream()
-                    .filter(other -> other != machine)
-                    .flatMap(other -> other.member().stream())
-                    .findFirst()
-                    .ifPresent(other -> {
-                        var unused = member.get().moveLeader(other.memberId());
-                    });
-            loop.schedule(HANDOVER_TIME, () -> stopNow(machine));
-        } else {
-            stopNow(machine);
-        }
-    }
-
-    private void stopNow(Machine machine) {
-        if (!machine.isRunning()) {
-            return;
-        }
-        if (machine.process().filter(Member::isLeader).isPresent()) {
-            machine.kill();
-        } else {
-            machine.stop();
-        }
-        network.processEnded(machine.name(), false);
-        loop.schedule(dice.millis(5, 3000), () -> start(machine));
+        int incarnation = machine.incarnation();
+        var unused = machine.resign()
+                .thenRun(() -> loop.execute(() -> {
+                    if (machine.runs(incarnation)) {
+                        machine.stop();
+                        network.processEnded(machine.name(), false);
+                        loop.schedule(dice.millis(5, 3000), () -> start(machine));
+                    }
+                }));
     }
 }

@@ -2,84 +2,98 @@
 package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.simulator.Mixture.faults;
 
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.env.system.SystemEnvironment;
 
-/** Runs new seeds within a time limit, and seeds that found a defect before. */
-@Timeout(value = 1, unit = TimeUnit.DAYS) // it may be configured to run for hours
+/** Runs the same seeds in every build. New ones are for the program {@code simulate}. */
 final class ClusterSimTest {
-    private static final Duration TIME_BOX = Duration.ofSeconds(Long.getLong("kvorum.simulation.seconds", 15));
+    /** The system property that shortens the tests of this module if it is {@code short}. */
+    static final String LENGTH = "kvorum.simulation";
 
-    private final SystemEnvironment environment = new SystemEnvironment();
-    private final InstantSource clock = environment.clock();
+    private static final int SEEDS = 40;
 
     @Test
     void keepsItsGuaranteesDespiteFaults() {
-        long first = Long.getLong("kvorum.seed", clock.millis());
-        var statistics = new Statistics(environment.ticker());
-        long end = clock.millis() + TIME_BOX.toMillis();
-        long seed = first;
-        while (clock.millis() < end) {
+        var statistics = new Statistics(new SystemEnvironment().ticker());
+        for (long seed = 1; seed <= SEEDS; seed++) {
             long cpu = Statistics.cpuNanos();
-            var report = World.run(Scenario.of(seed), Sabotage.NONE, false);
+            var report = Run.of(Scenario.of(seed), Sabotage.NONE, false);
             statistics.add(report, Statistics.cpuNanos() - cpu);
             assertThat(report.violations())
                     .as("replay: itests/simulator/simulate --seed " + seed)
                     .isEmpty();
-            seed++;
         }
         // Shown in the build's log.
-        Simulate.say("seeds from " + first + ": " + statistics.line());
-        assertThat(statistics.speed()).isGreaterThan(10);
+        Simulate.say(statistics.line());
+        assertThat(statistics.hasTooManyUndecided()).as(statistics.line()).isFalse();
     }
 
-    /** The defects that they found are listed in itests/README.md. */
-    @ParameterizedTest
-    @ValueSource(
-            longs = {
-                2,
-                3,
-                9,
-                14,
-                51,
-                125,
-                133,
-                135,
-                161,
-                303,
-                351,
-                397,
-                1151,
-                5271,
-                5549,
-                7132,
-                7670,
-                8094,
-                40061,
-                1795725064898L
-            })
-    void passesSeedsThatFailedBefore(long seed) {
-        assertThat(World.run(Scenario.of(seed), Sabotage.NONE, false).violations())
-                .isEmpty();
+    static Stream<Arguments> rareEvents() {
+        var alone = faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(8));
+        var large = alone.and(Scenario.DATA, Scenario.Data.LARGE).and(Scenario.ASKS, Mixture.PUTS);
+        var resizing = faults(Fault.RESIZE).and(Scenario.MEMBERS, 1).and(Scenario.STRICT_RECONFIG, false);
+        return Stream.of(
+                Arguments.of(
+                        large.and(Scenario.FAULTS, List.of(Fault.LONG_READER)).and(Scenario.LITTLE_MEMORY, true),
+                        List.of(
+                                "trees of three levels",
+                                "trees with overflow pages",
+                                "answers read in pieces",
+                                "backups",
+                                "pauses of an applier")),
+                Arguments.of(large.and(Scenario.QUOTA_BYTES, 96 << 10), List.of("alarms at the quota")),
+                Arguments.of(resizing, List.of("growths from one voter", "removals down to one voter")),
+                Arguments.of(
+                        faults(Fault.IO_ERROR, Fault.RESTART)
+                                .and(Scenario.DISASTER, Scenario.Disaster.FORCE_NEW_CLUSTER),
+                        List.of("I/O errors", "orderly stops", "forced clusters")),
+                Arguments.of(
+                        faults(Fault.WRONG_BYTES, Fault.WRONG_FILE).and(Scenario.DISASTER, Scenario.Disaster.RESTORE),
+                        List.of("restores", "starts refused for damage", "damaged members replaced")));
+    }
+
+    /** A fault that never has its effect would pass all checks. */
+    @ParameterizedTest(name = "{1}")
+    @MethodSource("rareEvents")
+    void reaches(Mixture mixture, List<String> events) {
+        var missing = new TreeSet<>(events);
+        for (long seed = 1; seed <= SEEDS && !missing.isEmpty(); seed++) {
+            var report = Run.of(mixture.of(seed), Sabotage.NONE, false);
+            assertThat(report.violations()).as("%s", report.scenario()).isEmpty();
+            missing.removeAll(report.counts().keySet());
+        }
+        assertThat(missing).isEmpty();
     }
 
     @Test
     void sameSeedIsTheSameRun() {
-        for (long seed = 100; seed < 106; seed++) {
-            var once = World.run(Scenario.of(seed), Sabotage.NONE, false);
-            var again = World.run(Scenario.of(seed), Sabotage.NONE, true);
-            assertThat(again.traceHash()).as("seed " + seed).isEqualTo(once.traceHash());
+        var everything = new Mixture(Scenario::of)
+                .and(Scenario.FAULTS, List.of(Fault.values()))
+                .and(Scenario.CALM, Duration.ofMillis(300))
+                .and(Scenario.FAULTY, Duration.ofSeconds(6));
+        long other = 0;
+        for (var disaster : Scenario.Disaster.values()) {
+            var scenario = everything
+                    .and(Scenario.DISASTER, disaster)
+                    .of(100 + disaster.name().length());
+            var once = Run.of(scenario, Sabotage.NONE, false);
+            var again = Run.of(scenario, Sabotage.NONE, true);
+            assertThat(again.traceHash())
+                    .as("%s", scenario)
+                    .isEqualTo(once.traceHash())
+                    .isNotEqualTo(other);
             assertThat(again.history()).isEqualTo(once.history());
             assertThat(again.trace()).isNotEmpty();
+            other = once.traceHash();
         }
-        assertThat(World.run(Scenario.of(106), Sabotage.NONE, false).traceHash())
-                .isNotEqualTo(World.run(Scenario.of(107), Sabotage.NONE, false).traceHash());
     }
 }

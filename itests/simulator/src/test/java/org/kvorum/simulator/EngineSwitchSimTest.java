@@ -34,7 +34,7 @@ final class EngineSwitchSimTest {
         int changes = 0;
         var ended = new TreeSet<String>();
         while (true) {
-            var run = new Run(changes, fromDurable);
+            var run = new Attempt(changes, fromDurable);
             boolean failed = run.switchWithoutPower(changes);
             ended.add(run.checkAfterRestart());
             if (!failed) {
@@ -47,7 +47,7 @@ final class EngineSwitchSimTest {
         assertThat(changes).isGreaterThan(40);
     }
 
-    private static final class Run {
+    private static final class Attempt {
         private final Simulation simulation;
         private final Machine machine;
         private final String other;
@@ -55,44 +55,22 @@ final class EngineSwitchSimTest {
         private final List<String> sent = new ArrayList<>();
         private int lastKey;
 
-        Run(long seed, boolean fromDurable) {
-            var scenario = new Scenario(
-                    seed,
-                    1,
-                    fromDurable,
-                    seed % 3 == 0 ? 15 : 10_000,
-                    1,
-                    8 << 10,
-                    Duration.ofMillis(5),
-                    true,
-                    TIMEOUT,
-                    TIMEOUT,
-                    Set.of(Fault.ENGINE_SWITCH),
-                    Duration.ofMillis(1),
-                    Duration.ofMillis(2),
-                    1,
-                    0,
-                    1,
-                    Duration.ofMillis(5));
-            simulation = new Simulation(seed);
-            var trace = new Trace(simulation::nanos, false);
+        Attempt(long seed, boolean fromDurable) {
+            var scenario = Mixture.faults(Fault.ENGINE_SWITCH)
+                    .and(Scenario.MEMBERS, 1)
+                    .and(Scenario.DURABLE_ENGINE, fromDurable)
+                    .and(Scenario.SNAPSHOT_COUNT, seed % 3 == 0 ? 15 : 10_000)
+                    .and(Scenario.CATCH_UP_ENTRIES, 1)
+                    .and(Scenario.SEGMENT_BYTES, 8 << 10)
+                    .and(Scenario.BATCH_INTERVAL, Duration.ofMillis(5))
+                    .of(seed);
+            var run = new Run(scenario, Sabotage.NONE, false);
+            simulation = run.simulation;
             var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
                 throw new AssertionError(cause);
             });
-            var network = new SimNetwork(loop, simulation::nanos, scenario, trace);
-            machine = new Machine(
-                    simulation,
-                    scenario,
-                    trace,
-                    Sabotage.NONE,
-                    network,
-                    "m1",
-                    true,
-                    () -> List.of(
-                            "--name=m1",
-                            "--listen-peer-urls=" + World.peerUrl(1),
-                            "--initial-advertise-peer-urls=" + World.peerUrl(1),
-                            "--initial-cluster=m1=" + World.peerUrl(1)));
+            var network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
+            machine = new Machine(run, network, 1, true, () -> List.of("--initial-cluster=m1=" + World.peerUrl(1)));
             other = fromDurable ? "memory" : "bbolt";
             start();
             for (int i = 0; i < KEYS_BEFORE; i++) {

@@ -1,21 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import static org.kvorum.simulator.Fault.BLACKOUT;
+import static org.kvorum.simulator.Fault.DELAY;
+import static org.kvorum.simulator.Fault.ENGINE_SWITCH;
+import static org.kvorum.simulator.Fault.KILL;
+import static org.kvorum.simulator.Fault.LONG_READER;
+import static org.kvorum.simulator.Fault.PARTITION;
+import static org.kvorum.simulator.Fault.POWER;
+import static org.kvorum.simulator.Fault.POWER_AT_SYNC;
+import static org.kvorum.simulator.Fault.RESIZE;
+import static org.kvorum.simulator.Fault.RESTART;
+import static org.kvorum.simulator.Fault.STALLED_LOOP;
+import static org.kvorum.simulator.Fault.WRONG_BYTES;
+import static org.kvorum.simulator.Fault.WRONG_FILE;
 import static org.kvorum.simulator.Interception.with;
 import static org.kvorum.simulator.Interception.wrap;
+import static org.kvorum.simulator.Mixture.brief;
+import static org.kvorum.simulator.Mixture.faults;
+import static org.kvorum.simulator.Scenario.ASKS;
+import static org.kvorum.simulator.Scenario.BATCH_INTERVAL;
+import static org.kvorum.simulator.Scenario.CALM;
+import static org.kvorum.simulator.Scenario.CLIENTS;
+import static org.kvorum.simulator.Scenario.DATA;
+import static org.kvorum.simulator.Scenario.DISASTER;
+import static org.kvorum.simulator.Scenario.DURABLE_ENGINE;
+import static org.kvorum.simulator.Scenario.FAULTY;
+import static org.kvorum.simulator.Scenario.MEMBERS;
+import static org.kvorum.simulator.Scenario.PRE_VOTE;
+import static org.kvorum.simulator.Scenario.SEGMENT_BYTES;
+import static org.kvorum.simulator.Scenario.SNAPSHOT_COUNT;
+import static org.kvorum.simulator.Scenario.STRICT_RECONFIG;
+import static org.kvorum.simulator.Scenario.THINK;
+import static org.kvorum.simulator.Scenario.USERS;
+import static org.kvorum.simulator.Scenario.WATCHERS;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.AuthStoreFactory;
@@ -28,17 +63,20 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.api.member.Member;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.Wal;
+import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.watch.WatchAccess;
@@ -50,14 +88,18 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
 import org.kvorum.server.Parts;
 
 /** Faults in a store, each of which must be detected. */
+// A mixture is a pure function, and a proxy returns futures as objects.
+@SuppressWarnings({"ImmutableEnumChecker", "FutureReturnValueIgnored"})
 enum Mutant implements Sabotage {
     /** The log is never synced. */
-    SKIPPED_FSYNC(1) {
+    SKIPPED_FSYNC(faults(POWER, BLACKOUT)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -67,7 +109,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Every third sync does nothing, so its entries are acknowledged before they are durable. */
-    UNSYNCED_TAIL_ACKNOWLEDGED(2) {
+    UNSYNCED_TAIL_ACKNOWLEDGED(faults(BLACKOUT).and(MEMBERS, 1).and(BATCH_INTERVAL, Duration.ofSeconds(2))) {
         @Override
         public Parts on(Parts parts, String machine) {
             var syncs = new AtomicInteger();
@@ -82,7 +124,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Nobody checks whether a user may read. */
-    UNCHECKED_READS(1) {
+    UNCHECKED_READS(faults().and(USERS, true).and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(AuthStoreFactory.class, parts.auths(), (method, arguments, call) -> {
@@ -98,18 +140,13 @@ enum Mutant implements Sabotage {
     },
 
     /** Vote and term are not saved, so a member can vote again after a restart. */
-    VOTE_TWICE_AFTER_RESTART(2) {
-        @Override
-        Scenario scenario(long seed) {
-            return busy(seed, Duration.ofSeconds(1), Fault.KILL, Fault.PARTITION);
-        }
-
+    VOTE_TWICE_AFTER_RESTART(faults(KILL, PARTITION).and(PRE_VOTE, false)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 if (result instanceof Wal wal) {
-                    return forgetful(wal, 0);
+                    return forgetful(wal, 1);
                 }
                 return result instanceof WalRecovery recovery
                         ? new WalRecovery(
@@ -136,7 +173,7 @@ enum Mutant implements Sabotage {
     },
 
     /** The leader counts entries as replicated as soon as they are sent. */
-    COMMIT_WITHOUT_QUORUM(1) {
+    COMMIT_WITHOUT_QUORUM(faults(PARTITION)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -156,28 +193,16 @@ enum Mutant implements Sabotage {
     },
 
     /** A leader answers linearizable reads without confirming that it still leads. */
-    STALE_READ_AFTER_PAUSE(11) {
-        @Override
-        Scenario scenario(long seed) {
-            return busy(seed, Duration.ofSeconds(3), Fault.PARTITION);
-        }
-
+    STALE_READ_AFTER_PAUSE(
+            faults(PARTITION).and(CALM, Duration.ofSeconds(3)).and(CLIENTS, 7).and(FAULTY, Duration.ofSeconds(30))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
-                    parts,
-                    answering(
-                            parts,
-                            message -> message instanceof Message.Heartbeat heartbeat
-                                            && !heartbeat.context().isEmpty()
-                                    ? new Message.HeartbeatResponse(
-                                            heartbeat.from(), heartbeat.to(), heartbeat.term(), heartbeat.context())
-                                    : null));
+            return with(parts, answering(parts, Mutant::confirmation));
         }
     },
 
     /** A follower answers linearizable reads from its own state. */
-    SERIALIZABLE_SERVED_AS_LINEARIZABLE(4) {
+    SERIALIZABLE_SERVED_AS_LINEARIZABLE(faults(PARTITION, DELAY)) {
         @Override
         public Parts on(Parts parts, String machine) {
             var term = new AtomicLong();
@@ -206,7 +231,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Proposals forwarded to the leader are sent twice. */
-    FORWARDED_PROPOSAL_TWICE(1) {
+    FORWARDED_PROPOSAL_TWICE(faults()) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -228,7 +253,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A durable engine returns before its writes are durable. */
-    ENGINE_WITHOUT_SYNC(1) {
+    ENGINE_WITHOUT_SYNC(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, withoutSync(parts.engine()));
@@ -236,10 +261,10 @@ enum Mutant implements Sabotage {
     },
 
     /** Snapshot files are not durable when the log says that it begins there. */
-    SNAPSHOT_NOT_DURABLE(9) {
+    SNAPSHOT_NOT_DURABLE(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15).and(DURABLE_ENGINE, false)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            var disk = wrap(Disk.class, parts.environment().disk(), (method, arguments, call) -> {
+            return disk(parts, (method, arguments, call) -> {
                 if (method.equals("syncDirectory")
                         && arguments[0] instanceof Path path
                         && (path.endsWith("snap") || path.endsWith("kvorum"))) {
@@ -248,31 +273,18 @@ enum Mutant implements Sabotage {
                 var result = call.with(arguments);
                 return result instanceof DiskFile file
                                 && arguments[0] instanceof Path path
-                                && path.getParent() != null
-                                && (path.getParent().endsWith("snap")
-                                        || path.toString().endsWith(".image"))
+                                && List.of(".snap", ".image").stream().anyMatch(path.toString()::contains)
                         ? wrap(
                                 DiskFile.class,
                                 file,
                                 (inner, given, write) -> inner.equals("sync") ? null : write.with(given))
                         : result;
             });
-            return with(
-                    parts,
-                    wrap(
-                            Environment.class,
-                            parts.environment(),
-                            (method, arguments, call) -> method.equals("disk") ? disk : call.with(arguments)));
         }
     },
 
     /** Writes that are committed during an engine switch do not reach the new engine after the copy is complete. */
-    COMMIT_FORGOTTEN_BY_AN_ENGINE_SWITCH(1) {
-        @Override
-        Scenario scenario(long seed) {
-            return busy(seed, Duration.ofSeconds(1), Fault.ENGINE_SWITCH);
-        }
-
+    COMMIT_FORGOTTEN_BY_AN_ENGINE_SWITCH(faults(ENGINE_SWITCH).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
@@ -313,33 +325,21 @@ enum Mutant implements Sabotage {
     },
 
     /** The image for a non-durable engine is missing when the member switches to it. */
-    SWITCHED_WITHOUT_AN_IMAGE(1) {
-        @Override
-        Scenario scenario(long seed) {
-            return busy(seed, Duration.ofSeconds(1), Fault.ENGINE_SWITCH, Fault.KILL);
-        }
-
+    SWITCHED_WITHOUT_AN_IMAGE(faults(ENGINE_SWITCH, KILL).and(SNAPSHOT_COUNT, 40)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            var disk = wrap(
-                    Disk.class,
-                    parts.environment().disk(),
+            return disk(
+                    parts,
                     (method, arguments, call) -> method.equals("rename")
                                     && arguments[1] instanceof Path path
                                     && path.toString().endsWith(".image")
                             ? null
                             : call.with(arguments));
-            return with(
-                    parts,
-                    wrap(
-                            Environment.class,
-                            parts.environment(),
-                            (method, arguments, call) -> method.equals("disk") ? disk : call.with(arguments)));
         }
     },
 
     /** The store loses its applied index, so some entries are applied again after a restart. */
-    APPLY_TWICE_AFTER_RESTART(1) {
+    APPLY_TWICE_AFTER_RESTART(faults(KILL)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
@@ -357,7 +357,7 @@ enum Mutant implements Sabotage {
     },
 
     /** One member sometimes skips a put. */
-    PUT_NOT_APPLIED_BY_ONE_MEMBER(2) {
+    PUT_NOT_APPLIED_BY_ONE_MEMBER(faults()) {
         @Override
         public Parts on(Parts parts, String machine) {
             if (!machine.equals("m2")) {
@@ -377,7 +377,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Leases expire too early. */
-    LEASE_REVOKED_EARLY(1) {
+    LEASE_REVOKED_EARLY(faults().and(ASKS, Mixture.LEASES)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
@@ -392,7 +392,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Sometimes a key is not attached to its lease, and remains when the lease ends. */
-    LOST_LEASE_ATTACHMENT(7) {
+    LOST_LEASE_ATTACHMENT(faults().and(ASKS, Mixture.LEASES).and(FAULTY, Duration.ofSeconds(6))) {
         @Override
         public Parts on(Parts parts, String machine) {
             var attached = new AtomicInteger();
@@ -413,7 +413,7 @@ enum Mutant implements Sabotage {
     },
 
     /** The leader revokes leases that have not expired, like an old leader that missed their renewal. */
-    REVOKE_OF_A_RENEWED_LEASE(5) {
+    REVOKE_OF_A_RENEWED_LEASE(faults().and(ASKS, Mixture.LEASES)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
@@ -431,7 +431,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A watch that is behind a compaction continues after it, as if no events were missing. */
-    WATCH_LOSES_EVENTS_AT_COMPACTION(6) {
+    WATCH_LOSES_EVENTS_AT_COMPACTION(faults(STALLED_LOOP, KILL).and(WATCHERS, 3).and(FAULTY, Duration.ofSeconds(5))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -451,7 +451,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A watch that was allowed once is never checked again, so it continues after its user has lost the permission. */
-    WATCH_KEEPS_A_LOST_PERMISSION(12) {
+    WATCH_KEEPS_A_LOST_PERMISSION(faults().and(USERS, true).and(WATCHERS, 3).and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
@@ -482,7 +482,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A watch that should start after the last revision starts at the last one. */
-    WATCH_FORGETS_A_FUTURE_REVISION(1) {
+    WATCH_FORGETS_A_FUTURE_REVISION(faults(PARTITION, KILL).and(WATCHERS, 3)) {
         @Override
         public Parts on(Parts parts, String machine) {
             var store = new KvStore[1];
@@ -507,7 +507,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A message ends in the middle of a revision. */
-    TXN_NOT_ATOMIC_IN_WATCH(1) {
+    TXN_NOT_ATOMIC_IN_WATCH(brief()) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -536,7 +536,7 @@ enum Mutant implements Sabotage {
     },
 
     /** A progress message is sent before the events that it confirms. */
-    PROGRESS_BEFORE_ITS_EVENTS(1) {
+    PROGRESS_BEFORE_ITS_EVENTS(brief()) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(
@@ -557,7 +557,7 @@ enum Mutant implements Sabotage {
     },
 
     /** An event contains the wrong previous pair, an older one. */
-    WRONG_PREVIOUS_PAIR(2) {
+    WRONG_PREVIOUS_PAIR(brief().and(WATCHERS, 3)) {
         @Override
         public Parts on(Parts parts, String machine) {
             Map<Bytes, Bytes> last = new HashMap<>();
@@ -582,48 +582,269 @@ enum Mutant implements Sabotage {
                             }),
                             stream -> stream));
         }
+    },
+
+    /** The engine writes its meta page without syncing the pages first. */
+    NO_SYNC_BEFORE_THE_META_PAGE(faults(POWER_AT_SYNC).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return database(parts, file -> {
+                var pagesLast = new AtomicBoolean();
+                return wrap(DiskFile.class, file, (method, arguments, call) -> {
+                    if (method.equals("write") && arguments[1] instanceof Long position) {
+                        pagesLast.set(2 * Database.PAGE_BYTES <= position);
+                    }
+                    return method.equals("sync") && pagesLast.get() ? null : call.with(arguments);
+                });
+            });
+        }
+    },
+
+    /** The engine does not know of its readers, and reuses their pages. */
+    PAGES_REUSED_UNDER_READERS(faults(LONG_READER).and(MEMBERS, 1).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return with(
+                    parts,
+                    engine(
+                            parts.engine(),
+                            store -> wrap(Store.class, store, (method, arguments, call) -> {
+                                var result = call.with(arguments);
+                                if (!(result instanceof StoreView view)) {
+                                    return result;
+                                }
+                                view.close();
+                                return wrap(
+                                        StoreView.class,
+                                        view,
+                                        (inner, given, read) -> inner.equals("close") ? null : read.with(given));
+                            })));
+        }
+    },
+
+    /** The read request of any follower confirms the leader, although the two are no majority of five. */
+    ANY_FOLLOWER_CONFIRMS_THE_LEADER(faults(PARTITION)
+            .and(MEMBERS, 5)
+            .and(CALM, Duration.ofSeconds(4))
+            .and(CLIENTS, 7)
+            .and(FAULTY, Duration.ofSeconds(30))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            var asked = new AtomicBoolean();
+            var listening = transports(
+                    parts,
+                    handler -> wrap(PeerHandler.class, handler, (method, arguments, call) -> {
+                        if (method.equals("process")) {
+                            asked.set(arguments[0] instanceof Message.ReadIndex);
+                        }
+                        return call.with(arguments);
+                    }),
+                    (transport, handler) -> transport);
+            return with(
+                    parts, answering(with(parts, listening), message -> asked.get() ? confirmation(message) : null));
+        }
+    },
+
+    /** A leader reads without asking as long as it has applied no second voter, although that one may acknowledge writes already. */
+    LOCAL_READ_BEFORE_A_PROMOTION_IS_APPLIED(faults(RESIZE, RESIZE, STALLED_LOOP)
+            .and(MEMBERS, 1)
+            .and(STRICT_RECONFIG, false)
+            .and(CLIENTS, 7)) {
+        @Override
+        public Member on(Member member) {
+            // The term in which the member has applied all that was committed before.
+            var caughtUp = new AtomicLong();
+            return wrap(Member.class, member, (method, arguments, call) -> {
+                if (!method.equals("range") || !member.isLeader() || Reshaping.voters(member) != 1) {
+                    return call.with(arguments);
+                }
+                long term = member.term();
+                if (caughtUp.get() == term && arguments[0] instanceof RangeRequest request) {
+                    return CompletableFuture.completedFuture(member.store().range(request));
+                }
+                var unused = member.linearizableRead().thenRun(() -> caughtUp.set(term));
+                return call.with(arguments);
+            });
+        }
+    },
+
+    /** A missing database is rebuilt from a log that begins after a restore, and so lacks the restored keys. */
+    DATABASE_REBUILT_FROM_PART_OF_THE_HISTORY(faults(WRONG_FILE)
+            .and(MEMBERS, 1)
+            .and(DISASTER, Scenario.Disaster.RESTORE)
+            .and(SNAPSHOT_COUNT, 10_000)
+            .and(CALM, Duration.ofMillis(300))
+            .and(FAULTY, Duration.ofSeconds(40))
+            .and(THINK, Duration.ofMillis(400))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
+                var result = call.with(arguments);
+                return result instanceof WalRecovery log
+                        ? new WalRecovery(log.wal(), log.metadata(), log.hardState(), log.entries(), List.of())
+                        : result;
+            }));
+        }
+    },
+
+    /** The database is trusted without a checksum, so a flipped bit in a child pointer or in a record changes the keys. */
+    DATABASE_WITHOUT_CHECKSUM(faults(WRONG_BYTES)
+            .and(MEMBERS, 1)
+            .and(CALM, Duration.ofMillis(300))
+            .and(ASKS, Mixture.PUTS)
+            .and(DATA, Scenario.Data.MANY_KEYS)
+            .and(FAULTY, Duration.ofSeconds(60))
+            .and(THINK, Duration.ofMillis(400))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            int checksumAt = 80;
+            return database(
+                    parts,
+                    file -> wrap(DiskFile.class, file, (method, arguments, call) -> {
+                        if (method.equals("write")
+                                && arguments[0] instanceof ByteBuffer page
+                                && arguments[1] instanceof Long position
+                                && position < 2 * Database.PAGE_BYTES) {
+                            page.put(page.position() + checksumAt, new byte[Database.META_BYTES - checksumAt]);
+                        }
+                        return call.with(arguments);
+                    }));
+        }
+    },
+
+    /** After a restart, a wrong list of free pages makes the engine write over a page that is in use. */
+    LIVE_PAGE_TAKEN_FOR_FREE(faults(RESTART).and(MEMBERS, 1).and(ASKS, Mixture.PUTS)) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            var content = ((MemoryDisk) parts.environment().disk()).contentOf(Database.FILE);
+            var leaves = new ArrayDeque<Database.Page>();
+            if (content != null) {
+                new Database(content)
+                        .pages().stream()
+                                .filter(page -> page.depth() == 2)
+                                .limit(1)
+                                .forEach(leaves::add);
+            }
+            return database(
+                    parts,
+                    file -> wrap(DiskFile.class, file, (method, arguments, call) -> {
+                        if (method.equals("write")
+                                && !leaves.isEmpty()
+                                && arguments[0] instanceof ByteBuffer pages
+                                && Database.PAGE_BYTES <= pages.remaining()) {
+                            var leaf = leaves.remove();
+                            var page = ByteBuffer.allocate(Database.PAGE_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+                            page.put(pages.slice(pages.position(), Database.PAGE_BYTES))
+                                    .putLong(0, leaf.id());
+                            file.write(page.flip(), leaf.start());
+                        }
+                        return call.with(arguments);
+                    }));
+        }
+    },
+
+    /** Damage in the middle of the log is taken for a torn end and cut off, before the start is refused. */
+    REFUSED_START_CUTS_THE_LOG(faults(WRONG_BYTES).and(MEMBERS, 1).and(SEGMENT_BYTES, 128 << 10)) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            var disk = (MemoryDisk) parts.environment().disk();
+            return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
+                try {
+                    return call.with(arguments);
+                } catch (WalException e) {
+                    var last = disk.files().stream()
+                            .filter(path -> path.toString().endsWith(".wal"))
+                            .reduce((a, b) -> b);
+                    try (var file = disk.openForWriting(last.orElseThrow())) {
+                        file.truncate(file.size() / 2);
+                    }
+                    throw e;
+                }
+            }));
+        }
+    },
+
+    /** The status and the quota count the pages in use, and not the file. */
+    SIZE_IS_NOT_THE_FILE(faults(LONG_READER).and(MEMBERS, 1)) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return backends(
+                    parts,
+                    backend -> (method, arguments, call) ->
+                            method.equals("sizeBytes") ? backend.sizeInUseBytes() : call.with(arguments));
+        }
+    },
+
+    /** A defragmentation reports success, although it has freed nothing. */
+    DEFRAGMENTATION_IN_VAIN(faults(LONG_READER)
+            .and(MEMBERS, 1)
+            .and(FAULTY, Duration.ofSeconds(5))
+            .and(BATCH_INTERVAL, Duration.ofMillis(100))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return backends(
+                    parts,
+                    backend -> (method, arguments, call) -> method.equals("defragment")
+                            ? CompletableFuture.completedFuture(null)
+                            : call.with(arguments));
+        }
     };
 
-    private final long seed;
+    private final Mixture mixture;
 
-    Mutant(long seed) {
-        this.seed = seed;
+    Mutant(Mixture mixture) {
+        this.mixture = mixture;
     }
 
-    /** Returns the first seed that detects the fault. */
-    long seed() {
-        return seed;
-    }
-
-    /** Returns the scenario for this seed in which to search for the fault. */
+    /** Returns a scenario with the faults that show this one. */
     Scenario scenario(long seed) {
-        return Scenario.of(seed);
-    }
-
-    /** Returns a scenario with three members, busy clients, and a few frequent faults. */
-    private static Scenario busy(long seed, Duration calm, Fault... faults) {
-        var any = Scenario.of(seed);
-        return new Scenario(
-                seed,
-                3,
-                any.durableEngine(),
-                10_000,
-                30,
-                any.segmentBytes(),
-                any.batchInterval(),
-                false,
-                Duration.ofSeconds(30),
-                calm,
-                Set.of(faults),
-                Duration.ofMillis(2),
-                Duration.ofMillis(2),
-                6,
-                1,
-                3,
-                Duration.ofMillis(60));
+        return mixture.of(seed);
     }
 
     // ------------------------------------------------------------ how the parts are wrapped
+
+    /** Returns the answer to a heartbeat that confirms the leader for a read; {@code null} for other messages. */
+    private static @Nullable Message confirmation(Message message) {
+        return message instanceof Message.Heartbeat heartbeat
+                        && !heartbeat.context().isEmpty()
+                ? new Message.HeartbeatResponse(heartbeat.from(), heartbeat.to(), heartbeat.term(), heartbeat.context())
+                : null;
+    }
+
+    /** Changes the file of the database whenever it is opened. */
+    private static Parts database(Parts parts, Change<DiskFile> files) {
+        return disk(parts, (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof DiskFile file && Database.FILE.equals(arguments[0]) ? files.of(file) : result;
+        });
+    }
+
+    private static Parts backends(Parts parts, Function<Backend, Interception.Instead> instead) {
+        return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof Backend backend ? wrap(Backend.class, backend, instead.apply(backend)) : result;
+        }));
+    }
+
+    private static Parts disk(Parts parts, Interception.Instead instead) {
+        var disk = wrap(Disk.class, parts.environment().disk(), instead);
+        return with(
+                parts,
+                wrap(
+                        Environment.class,
+                        parts.environment(),
+                        (method, arguments, call) -> method.equals("disk") ? disk : call.with(arguments)));
+    }
+
+    private static StorageEngine engine(StorageEngine engine, Change<Store> stores) {
+        return wrap(StorageEngine.class, engine, (method, arguments, call) -> {
+            var result = call.with(arguments);
+            if (result instanceof StorageEngine other) {
+                return engine(other, stores);
+            }
+            return result instanceof Store store ? stores.of(store) : result;
+        });
+    }
 
     private static StorageEngine withoutSync(StorageEngine engine) {
         return wrap(StorageEngine.class, engine, (method, arguments, call) -> {

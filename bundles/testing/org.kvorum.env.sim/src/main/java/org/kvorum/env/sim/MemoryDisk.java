@@ -132,11 +132,6 @@ public final class MemoryDisk implements Disk {
         return bytes.array();
     }
 
-    /** Returns the size of a file; 0 if there is no such file. Not a step. */
-    public synchronized long sizeOf(Path file) {
-        return find(file) instanceof SectorFile content ? content.size() : 0;
-    }
-
     /**
      * Changes a file behind the back of the process, at once and durably, as a bad disk or an operator does. Creates the file and its directories if they are
      * missing. Not a step.

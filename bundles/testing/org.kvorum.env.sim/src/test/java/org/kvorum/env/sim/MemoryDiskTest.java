@@ -163,7 +163,7 @@ final class MemoryDiskTest {
         var file = disk.openForWriting(FILE);
         disk.setHook((step, path) -> disk.cutPower());
         assertThatThrownBy(() -> file.write(filled(1, 1), 0)).isInstanceOf(PowerFailure.class);
-        assertThat(disk.sizeOf(FILE)).isZero();
+        assertThat(disk.contentOf(FILE)).isEmpty();
     }
 
     @Test
