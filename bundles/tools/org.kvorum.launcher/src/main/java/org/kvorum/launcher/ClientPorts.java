@@ -7,21 +7,36 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 
-/** Checks the ports for clients before the first start. The member opens them only when it has created its cluster, and then corrected flags would come too late. */
+/** Checks the ports for clients before the start. The member opens them last, when it has already created its cluster or changed its data directory. */
 final class ClientPorts {
     private ClientPorts() {}
 
-    /** Returns the reason why a new member could not listen for clients; empty if it can, or if it has data already. */
+    /** Returns the reason why the member could not listen for clients; empty if it can. */
     static Optional<String> unavailable(MemberSettings settings) {
-        boolean isNew = !Files.exists(Path.of(settings.get(Setting.DATA_DIR)).resolve("member/snap"));
-        return isNew && !settings.get(Setting.SOCKET_REUSE_PORT)
-                ? unavailable(settings.get(Setting.LISTEN_CLIENT_URLS))
-                : Optional.empty();
+        var urls = new ArrayList<>(settings.get(Setting.LISTEN_CLIENT_URLS));
+        urls.addAll(settings.get(Setting.LISTEN_CLIENT_HTTP_URLS));
+        urls.addAll(settings.get(Setting.LISTEN_METRICS_URLS));
+        return unreadable(urls, List.of(settings.get(Setting.CERT_FILE), settings.get(Setting.KEY_FILE)))
+                .or(() -> settings.get(Setting.SOCKET_REUSE_PORT) ? Optional.empty() : unavailable(urls));
+    }
+
+    /** Returns the reason why a URL with TLS lacks one of its files. */
+    static Optional<String> unreadable(List<String> urls, List<String> files) {
+        for (var url : urls) {
+            for (var file : files) {
+                if (url.startsWith("https") && !file.isEmpty() && !Files.isReadable(Path.of(file))) {
+                    return Optional.of("cannot listen on " + url + ": open " + file
+                            + (Files.notExists(Path.of(file)) ? ": no such file or directory" : ": permission denied"));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     static Optional<String> unavailable(List<String> urls) {

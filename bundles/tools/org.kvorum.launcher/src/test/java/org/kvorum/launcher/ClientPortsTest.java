@@ -23,4 +23,13 @@ class ClientPortsTest {
                             .containsIgnoringCase("address already in use"));
         }
     }
+
+    @Test
+    void namesAMissingCertificateOnlyIfAPortNeedsIt() {
+        var files = List.of("", "absent.pem");
+
+        assertThat(ClientPorts.unreadable(List.of("http://localhost:0"), files)).isEmpty();
+        assertThat(ClientPorts.unreadable(List.of("https://localhost:0"), files))
+                .contains("cannot listen on https://localhost:0: open absent.pem: no such file or directory");
+    }
 }
