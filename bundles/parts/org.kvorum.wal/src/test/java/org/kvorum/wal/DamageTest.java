@@ -192,6 +192,22 @@ final class DamageTest {
     }
 
     @Test
+    void longRunOfZerosIsNotTheEnd() throws IOException {
+        var large = new LogFixture().prepare();
+        large.options = LogFixture.options(LogFixture.MEMBER, 8 << 20);
+        try (var wal = large.create()) {
+            for (int index = 1; index <= 300; index++) {
+                wal.append(LogFixture.entries(1, index, 1, 10_000), new HardState(1, VOTE, index - 1));
+            }
+        }
+        var damaged = LogFixture.read(large.disk, SEGMENT);
+        Arrays.fill(damaged, SECTOR, 5 << 19, (byte) 0);
+        LogFixture.write(large.disk, SEGMENT, damaged);
+
+        assertThatThrownBy(large::open).hasMessageContaining("show that it was synced");
+    }
+
+    @Test
     void snapshotOfTheLeaderEndsEntriesOfAnotherTerm() throws IOException {
         try (var wal = log.open().wal()) {
             wal.saveSnapshot(LogFixture.snapshot(5, 3));

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
@@ -27,7 +28,7 @@ final class TreeReader {
 
     /** Creates a reader; without a target, it only checks the file. */
     TreeReader(PageFile pages, @Nullable RecordConsumer target) {
-        this.buffer = new byte[pages.meta().pageSize()];
+        this.buffer = new byte[Math.max(TreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
         this.pages = pages;
         this.target = target;
     }
@@ -87,19 +88,42 @@ final class TreeReader {
     /** Reads the trees below a branch. They must have the same height: a pointer that skips a level hides keys. */
     private int children(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws IOException, Damage {
         int height = 0;
+        var block = new ArrayDeque<Page>();
         for (int i = 0; i < branch.count(); i++) {
             long child = branch.child(i);
             if (!pages.contains(child)) {
                 throw new Damage(branch.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
             }
-            var page = bucket != null && target == null ? pages.read(child, buffer) : pages.read(child);
+            boolean dropped = bucket != null && target == null;
+            if (dropped && block.isEmpty() && i > 0 && height == 0) {
+                block.addAll(pages.readBlock(child, successive(branch, i), buffer));
+            }
+            var page = block.isEmpty() ? pages.read(child) : block.remove();
+            if (!page.leaf() && i > 0 && height == 0) {
+                throw otherHeight(branch, i);
+            }
             int below = walk(page, branch.key(i), i + 1 < branch.count() ? branch.key(i + 1) : to, depth + 1, bucket);
             if (i > 0 && below != height) {
-                throw new Damage(branch.elementAt(i) + 8, "child " + i + " has another height than the one before");
+                throw otherHeight(branch, i);
             }
             height = below;
         }
         return height;
+    }
+
+    private static Damage otherHeight(Page branch, int child) {
+        return new Damage(branch.elementAt(child) + 8, "child " + child + " has another height than the one before");
+    }
+
+    /** Returns how many children from this one on follow each other in the file and fit into the buffer. */
+    private int successive(Page branch, int first) {
+        int max = Math.min(buffer.length / pages.meta().pageSize(), branch.count() - first);
+        long id = branch.child(first);
+        int count = 1;
+        while (count < max && branch.child(first + count) == id + count && pages.contains(id + count)) {
+            count++;
+        }
+        return count;
     }
 
     private void use(Page page) throws Damage {
