@@ -18,6 +18,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
@@ -210,7 +211,24 @@ final class Opening {
                 created.add(() -> stores.deleteWhole(path));
             }
         }
+        if (backend.consistentIndex() == 0) {
+            requireNoKeys(backend, stores);
+        }
         return backend;
+    }
+
+    /** Refuses a store that has lost its consistent index: the log would be applied a second time. */
+    private static void requireNoKeys(Backend backend, EngineStores stores) {
+        try (var view = backend.view()) {
+            for (var bucket : List.of(Bucket.KEY, Bucket.AUTH_USERS, Bucket.AUTH_ROLES)) {
+                try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+                    if (cursor.next()) {
+                        throw new DamagedStoreException("the store in " + stores.place() + " has records in the bucket "
+                                + bucket.name() + ", but no consistent index");
+                    }
+                }
+            }
+        }
     }
 
     private Membership membership(Backend backend) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
@@ -143,6 +144,13 @@ class RefusedStartTest {
         }
 
         refused("checksum of all pages");
+    }
+
+    @Test
+    void keysWithoutAConsistentIndexAreNotAppliedAgain() throws Exception {
+        restored().applied(0).record(Bucket.KEY, "any", "record").write();
+
+        refused("but no consistent index");
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ public final class ReceivedDatabases {
     private static final String SUFFIX = ".snap.db";
     private static final int NAME_LENGTH = 16 + SUFFIX.length();
     private static final long RECORDS_A_LINE = 1_000_000;
+    private static final Bytes STORAGE_VERSION = Bytes.utf8("storageVersion");
 
     /** Other buckets, such as the counters of a backend, describe the sender's file. */
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
@@ -97,6 +99,10 @@ public final class ReceivedDatabases {
     private static final class Filling {
         private final Store store;
         private long found;
+
+        /** Whether the sender stores the index of every entry, as etcd does from 3.6 on. */
+        private boolean exact;
+
         private long records;
 
         Filling(Store store) {
@@ -107,6 +113,7 @@ public final class ReceivedDatabases {
             var kept = new WriteBatch();
             for (var write : batch.writes()) {
                 var value = write.value();
+                exact |= write.bucket().equals(Bucket.META) && write.key().equals(STORAGE_VERSION);
                 if (write.bucket().equals(Bucket.META) && ConsistentIndex.KEYS.contains(write.key())) {
                     if (write.key().equals(ConsistentIndex.INDEX) && value != null) {
                         found = value.longAt(0);
@@ -126,7 +133,7 @@ public final class ReceivedDatabases {
         }
 
         void finish(ConsistentIndex at, Path path) throws SnapshotException {
-            if (at.index() < found) {
+            if (at.index() < found || (exact && at.index() != found)) {
                 throw new SnapshotException("the database in " + path + " holds the state at log index " + found
                         + ", not at " + at.index());
             }

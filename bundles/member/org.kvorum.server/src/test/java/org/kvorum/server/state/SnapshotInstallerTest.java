@@ -244,6 +244,16 @@ class SnapshotInstallerTest {
     }
 
     @Test
+    void databaseOfAnEarlierIndexIsRefusedIfItsSenderStoresEveryIndex() throws Exception {
+        try (var state = new State("memory")) {
+            receive(20, 0, leader -> leader.put(Bucket.META, Bytes.utf8("storageVersion"), Bytes.utf8("3.6.0")));
+            Files.move(directory.resolve(name(20)), directory.resolve(name(21)));
+            state.installer.install(new Snapshot(21, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {});
+            assertThat(failed.get()).hasMessageContaining("holds the state at log index 20, not at 21");
+        }
+    }
+
+    @Test
     void databaseOfALaterIndexIsRefused() throws Exception {
         try (var state = new State("memory")) {
             receive(20, 0);

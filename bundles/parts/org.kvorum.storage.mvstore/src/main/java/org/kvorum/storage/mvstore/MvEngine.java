@@ -45,7 +45,8 @@ public final class MvEngine implements StorageEngine {
                     .autoCommitBufferSize(0)
                     .open();
             return opened(store, file);
-        } catch (MVStoreException e) {
+        } catch (RuntimeException e) {
+            // MVStore parses its directory of maps and chunks without checking it.
             throw refusal(name, e);
         }
     }
@@ -57,7 +58,7 @@ public final class MvEngine implements StorageEngine {
             store.setRetentionTime(0);
             NewestChunk.check(store, file);
             return new MvStore(store, file);
-        } catch (MVStoreException e) {
+        } catch (RuntimeException e) {
             store.closeImmediately();
             throw e;
         }
@@ -69,8 +70,8 @@ public final class MvEngine implements StorageEngine {
         return settings;
     }
 
-    private static StorageException refusal(String file, MVStoreException cause) {
-        if (cause.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
+    private static StorageException refusal(String file, RuntimeException cause) {
+        if (cause instanceof MVStoreException known && known.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
             return new StorageException(
                     "cannot open the store " + file + ": another process, or this one, has it open; stop that first",
                     cause);
