@@ -141,6 +141,10 @@ final class BackendMembership implements Membership {
     public void recoverLegacy(Bytes legacyStore, List<Entry> applied) {
         var stored = image;
         var told = legacyStore.isEmpty() ? new LegacyStore(List.of(), Set.of(), "") : LegacyStore.decode(legacyStore);
+        if (!legacyStore.isEmpty() && told.members().isEmpty()) {
+            // A cluster always has members, so the writer of this snapshot keeps them only in the database.
+            return;
+        }
         image = new Image(new TreeMap<>(Long::compareUnsigned), told.removed(), told.version(), "");
         Image replayed;
         replaying = true;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.cluster.Membership;
@@ -71,6 +72,17 @@ class BackendMembershipTest {
         assertThat(open().isRemoved(5)).isTrue();
         assertThat(open().isRemoved(first.nodeId())).isTrue();
         assertThat(LegacyStore.decode(open().legacyStore()).members()).containsExactly(promoted);
+    }
+
+    @Test
+    void aSnapshotFileWithoutMembersCorrectsNothing() {
+        var membership = open();
+        membership.apply(new BackendMembershipFactory()
+                .bootstrapChange(new MemberInfo(1, "a", List.of("http://a:1"), List.of(), false)));
+
+        membership.recoverLegacy(new LegacyStore(List.of(), Set.of(), "").encode(), List.of());
+
+        assertThat(open().members()).hasSize(1);
     }
 
     @Test
