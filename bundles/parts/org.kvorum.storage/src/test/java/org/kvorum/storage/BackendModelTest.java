@@ -89,6 +89,14 @@ final class BackendModelTest {
             }
             assertThat(loop.failure()).isNull();
         }
+        if (engine.equals("xodus")) {
+            // the counters must agree with the records, or the store is refused
+            try (var loop = new ThreadLoop();
+                    var backend = new BufferedBackend(store(engine, temporary), true, options, loop);
+                    var view = backend.view()) {
+                check(view, model);
+            }
+        }
     }
 
     @ParameterizedTest

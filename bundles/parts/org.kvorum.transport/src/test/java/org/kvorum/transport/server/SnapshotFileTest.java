@@ -2,6 +2,7 @@
 package org.kvorum.transport.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,34 +16,38 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.env.system.SystemEnvironment;
 
 class SnapshotFileTest {
-@TempDir
-@SuppressWarnings("NullAway.Init")
-private Path directory;
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
 
-@AfterEach
-void removeDriver() { FailPoint.install(point -> null); }
+    @AfterEach
+    void removeDriver() {
+        FailPoint.install(point -> null);
+    }
 
-@Test
-void transferFailsUntilTheFolderIsSynced() {
-var target = directory.resolve("0000000000000007.snap.db");
-var renamed = new ArrayList<Boolean>();
-FailPoint.install(point -> {
-if (point == FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC) { renamed.add(Files.exists(target)); }
-return point == FailPoint.SNAP_DB_DIR_SYNC_ERROR ? "cannot sync" : null;
-});
+    @Test
+    void transferFailsUntilTheFolderIsSynced() {
+        var target = directory.resolve("0000000000000007.snap.db");
+        var renamed = new ArrayList<Boolean>();
+        FailPoint.install(point -> {
+            if (point == FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC) {
+                renamed.add(Files.exists(target));
+            }
+            return point == FailPoint.SNAP_DB_DIR_SYNC_ERROR ? "cannot sync" : null;
+        });
 
-assertThat(receive()).isEqualTo("cannot sync");
-assertThat(receive()).as("the file exists, but its name is not durable").isEqualTo("cannot sync");
-removeDriver();
-assertThat(receive()).isNull();
+        assertThat(receive()).isEqualTo("cannot sync");
+        assertThat(receive()).as("the file exists, but its name is not durable").isEqualTo("cannot sync");
+        removeDriver();
+        assertThat(receive()).isNull();
 
-assertThat(renamed).containsExactly(true);
-assertThat(target).hasSize(10);
-}
+        assertThat(renamed).containsExactly(true);
+        assertThat(target).hasSize(10);
+    }
 
-private @Nullable String receive() {
-var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1));
-file.write(ByteBuffer.allocate(10));
-return file.commit();
-}
+    private @Nullable String receive() {
+        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1));
+        file.write(ByteBuffer.allocate(10));
+        return file.commit();
+    }
 }
