@@ -15,7 +15,6 @@
   <description>Runs clusters of the production bundles in one thread and in virtual time, with faults by seed, and judges what their clients saw. A program and a library for its tests, no bundle.</description>
 
   <properties>
-    <test.compiler>-XX:+TieredCompilation</test.compiler>
     <test.parallel>true</test.parallel>
   </properties>
 
