@@ -70,6 +70,12 @@ final class Authorization {
                                 .allMatch(Authorization::isSerializable);
     }
 
+    private static boolean isReadOnly(Request request) {
+        return request instanceof Request.Txn txn
+                ? Stream.concat(txn.success().stream(), txn.failure().stream()).allMatch(Authorization::isReadOnly)
+                : request instanceof Request.Range;
+    }
+
     /**
      * Checks the answer to a request.
      *
@@ -84,7 +90,10 @@ final class Authorization {
                 ? isPossible(sent, true) ? "" : "was executed without permission"
                 : switch (refusal) {
                     case PERMISSION_DENIED -> isPossible(sent, false) ? "" : "was refused in spite of a permission";
-                    case AUTH_OLD_REVISION, USER_EMPTY -> changed ? "" : "was refused with " + refusal;
+                    // Only a write carries the auth revision of its arrival. A read is checked when it runs.
+                    case AUTH_OLD_REVISION ->
+                        changed && !isReadOnly(sent.request()) ? "" : "was refused with " + refusal;
+                    case USER_EMPTY -> changed ? "" : "was refused with " + refusal;
                     default -> "";
                 };
         if (!problem.isEmpty()) {

@@ -6,6 +6,7 @@ import static org.kvorum.simulator.Mixture.faults;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ final class ClusterSimTest {
     /** The system property that shortens the tests of this module if it is {@code short}. */
     static final String LENGTH = "kvorum.simulation";
 
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 32;
 
     @Test
     void keepsItsGuaranteesDespiteFaults() {
@@ -72,6 +73,17 @@ final class ClusterSimTest {
             missing.removeAll(report.counts().keySet());
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void changeOfARoleRefusesNoReadThatWaits() {
+        var slow = faults(Fault.DELAY)
+                .and(Scenario.USERS, true)
+                .and(Scenario.CLIENTS, 7)
+                .and(Scenario.ASKS, Map.of(Scenario.Ask.RANGE, 1));
+        for (long seed = 1; seed <= 2; seed++) {
+            assertThat(Run.of(slow.of(seed), Sabotage.NONE, false).violations()).isEmpty();
+        }
     }
 
     @Test

@@ -43,6 +43,17 @@ record Mixture(LongFunction<Scenario> scenarios) {
         return faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(3));
     }
 
+    /** Returns one member whose loops stand still so often that roles change while requests wait. */
+    static Mixture waitingUsers() {
+        return faults(Fault.STALLED_LOOP)
+                .and(Scenario.MEMBERS, 1)
+                .and(Scenario.USERS, true)
+                .and(Scenario.WATCHERS, 3)
+                .and(Scenario.CALM, Duration.ofMillis(700))
+                .and(Scenario.THINK, Duration.ofMillis(400))
+                .and(Scenario.FAULTY, Duration.ofSeconds(90));
+    }
+
     <T> Mixture and(Scenario.Choice<T> choice, T value) {
         return new Mixture(seed -> of(seed).with(choice, value));
     }

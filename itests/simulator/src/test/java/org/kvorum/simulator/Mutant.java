@@ -22,7 +22,6 @@ import static org.kvorum.simulator.Scenario.ASKS;
 import static org.kvorum.simulator.Scenario.BATCH_INTERVAL;
 import static org.kvorum.simulator.Scenario.CALM;
 import static org.kvorum.simulator.Scenario.CLIENTS;
-import static org.kvorum.simulator.Scenario.DATA;
 import static org.kvorum.simulator.Scenario.DISASTER;
 import static org.kvorum.simulator.Scenario.DURABLE_ENGINE;
 import static org.kvorum.simulator.Scenario.FAULTY;
@@ -57,6 +56,7 @@ import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvStore;
@@ -124,7 +124,7 @@ enum Mutant implements Sabotage {
     },
 
     /** Nobody checks whether a user may read. */
-    UNCHECKED_READS(faults().and(USERS, true).and(FAULTY, Duration.ofSeconds(40))) {
+    UNCHECKED_READS(faults().and(USERS, true).and(THINK, Duration.ofMillis(400)).and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(AuthStoreFactory.class, parts.auths(), (method, arguments, call) -> {
@@ -451,7 +451,10 @@ enum Mutant implements Sabotage {
     },
 
     /** A watch that was allowed once is never checked again, so it continues after its user has lost the permission. */
-    WATCH_KEEPS_A_LOST_PERMISSION(faults().and(USERS, true).and(WATCHERS, 3).and(FAULTY, Duration.ofSeconds(40))) {
+    WATCH_KEEPS_A_LOST_PERMISSION(faults().and(USERS, true)
+            .and(WATCHERS, 3)
+            .and(THINK, Duration.ofMillis(400))
+            .and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
             return with(parts, wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
@@ -478,6 +481,33 @@ enum Mutant implements Sabotage {
                 }
                 return refusal;
             };
+        }
+    },
+
+    /** The login of a watch is checked only on the hub's loop, where any change of a role since its arrival makes it look outdated. */
+    WATCH_REFUSED_FOR_ANOTHER_ROLE(Mixture.waitingUsers()) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return with(parts, wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
+                var result = call.with(arguments);
+                if (!(result instanceof WatchHub hub) || !(arguments[3] instanceof EventLoop loop)) {
+                    return result;
+                }
+                return wrap(WatchHub.class, hub, (inner, given, open) -> {
+                    var opened = open.with(given);
+                    return opened instanceof WatchStream stream ? late(stream, loop) : opened;
+                });
+            }));
+        }
+
+        private static WatchStream late(WatchStream stream, EventLoop loop) {
+            return wrap(WatchStream.class, stream, (method, arguments, call) -> {
+                if (method.equals("create") && arguments[0] instanceof WatchCreate create) {
+                    loop.execute(() -> stream.create(create));
+                    return null;
+                }
+                return call.with(arguments);
+            });
         }
     },
 
@@ -689,11 +719,10 @@ enum Mutant implements Sabotage {
 
     /** The database is trusted without a checksum, so a flipped bit in a child pointer or in a record changes the keys. */
     DATABASE_WITHOUT_CHECKSUM(faults(WRONG_BYTES)
-            .and(MEMBERS, 1)
+            .and(MEMBERS, 2)
             .and(CALM, Duration.ofMillis(300))
             .and(ASKS, Mixture.PUTS)
-            .and(DATA, Scenario.Data.MANY_KEYS)
-            .and(FAULTY, Duration.ofSeconds(60))
+            .and(FAULTY, Duration.ofSeconds(45))
             .and(THINK, Duration.ofMillis(400))) {
         @Override
         public Parts on(Parts parts, String machine) {

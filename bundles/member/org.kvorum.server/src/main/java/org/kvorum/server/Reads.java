@@ -76,7 +76,11 @@ final class Reads {
             return read.get();
         }
         long revision = auth.revision();
-        require(member.permissions.check(request, caller));
+        // Identify the user again, as etcd does after the wait for the leader: any change of a role meanwhile makes the
+        // first login look outdated.
+        boolean outdated = caller.kind() == Caller.Kind.USER && caller.authRevision() < revision;
+        require(member.permissions.check(
+                request, outdated ? auth.identify(caller.token(), caller.username()) : caller));
         var result = read.get();
         require(auth.revision() == revision ? null : ErrorCode.AUTH_OLD_REVISION);
         return result;
