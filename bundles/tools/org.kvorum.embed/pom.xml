@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.config</artifactId>
     </dependency>
     <!-- in OSGi, the framework provides it; otherwise the application adds it, together with a provider -->

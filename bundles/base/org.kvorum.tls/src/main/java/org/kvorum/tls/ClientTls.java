@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import javax.net.ssl.TrustManager;
 
 /** TLS for the connections that a client opens. After a file has changed, the next handshake uses the new content. */
 public final class ClientTls implements AutoCloseable {
@@ -39,6 +40,21 @@ public final class ClientTls implements AutoCloseable {
         try {
             return Loaded.forClient(options, FileContents.read(options.files().names()))
                     .context();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns the check of servers for a client that makes its own context. Blocks.
+     *
+     * @param authorities the file with the trusted certificates; empty for those of the runtime
+     * @throws IOException if the file is missing or not valid
+     */
+    public static TrustManager trusting(String authorities) throws IOException {
+        var files = new TlsFiles("", "", authorities, "");
+        try {
+            return Verification.of(files, FileContents.read(files.names()), CertificateCheck.NONE);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -124,6 +124,9 @@ public final class SelfSigned {
         }));
         extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
         var names = hosts.stream()
+                // The zone of an address is not part of a certificate.
+                .map(host -> host.replaceFirst("%.*", ""))
+                .filter(host -> !host.isEmpty())
                 .distinct()
                 .map(host -> new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);

@@ -8,9 +8,11 @@ import java.security.KeyStore;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,21 @@ final class Verification extends X509ExtendedTrustManager {
         return store;
     }
 
+    /** Checks the name of a server as Go does. The runtime refuses every name with an underscore, and accepts the common name. */
+    private static void checkName(X509Certificate certificate, @Nullable String asked) throws CertificateException {
+        // gRPC leaves the port on a host with an underscore.
+        var host = asked == null ? "" : asked.replaceFirst("^([^:]+):\\d+$", "$1");
+        if (!CertificateNames.isValidFor(certificate, host)) {
+            var names = new ArrayList<>(CertificateNames.dnsNames(certificate));
+            names.addAll(CertificateNames.ipAddresses(certificate));
+            throw new CertificateException("tls: failed to verify certificate: x509: certificate is "
+                    + (names.isEmpty()
+                            ? "not valid for any names, but wanted to match "
+                            : "valid for " + String.join(", ", names) + ", not ")
+                    + host);
+        }
+    }
+
     private void checkFurther(X509Certificate[] chain, @Nullable String address) throws CertificateException {
         revocations.check(chain);
         check.check(chain[0], address == null ? "" : address);
@@ -76,7 +93,8 @@ final class Verification extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
-        standard.checkServerTrusted(chain, kind, engine);
+        standard.checkServerTrusted(chain, kind);
+        checkName(chain[0], engine.getPeerHost());
         checkFurther(chain, engine.getPeerHost());
     }
 
@@ -88,7 +106,8 @@ final class Verification extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
-        standard.checkServerTrusted(chain, kind, socket);
+        standard.checkServerTrusted(chain, kind);
+        checkName(chain[0], ((SSLSocket) socket).getHandshakeSession().getPeerHost());
         checkFurther(chain, socket.getInetAddress().getHostAddress());
     }
 

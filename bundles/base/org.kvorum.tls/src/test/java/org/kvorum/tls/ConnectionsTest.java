@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,6 +139,22 @@ final class ConnectionsTest {
             for (var echo : List.of(byName, byHost)) {
                 assertThat(echo.ask(as(alice))).isEqualTo("hello alice");
                 assertThatThrownBy(() -> echo.ask(as(bob))).isInstanceOf(IOException.class);
+            }
+        }
+    }
+
+    @Test
+    void namesOfServersFollowTheRulesOfGo() throws Exception {
+        var compose = authority.issue("common", "kv_1", "*.my_net");
+        try (var echo = new EchoServer(serving(files(compose, authority.file(), ""), CertificateCheck.NONE))) {
+            var client = files(authority.issue("alice"), authority.file(), "");
+            Function<String, ClientTlsOptions> named = name ->
+                    new ClientTlsOptions(client, name, false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of());
+            for (var name : List.of("kv_1", "KV_1.", "kv_1:2379", "kv_2.my_net")) {
+                assertThat(echo.ask(named.apply(name))).isEqualTo("hello alice");
+            }
+            for (var name : List.of("kv_2", "common", "a.b.my_net")) {
+                assertThatThrownBy(() -> echo.ask(named.apply(name))).isInstanceOf(IOException.class);
             }
         }
     }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.kvorum.text.Url;
 
 /** Compares peer URLs by their resolved addresses, so that a host name equals its IP address. May block on DNS queries. */
 final class ResolvedUrls {
@@ -23,18 +24,24 @@ final class ResolvedUrls {
     }
 
     private static boolean same(String left, String right) {
-        int hostLeft = left.indexOf("://") + 3;
-        int hostRight = right.indexOf("://") + 3;
-        int portLeft = left.lastIndexOf(':');
-        int portRight = right.lastIndexOf(':');
-        return left.equals(right)
-                || (portLeft > hostLeft
-                        && portRight > hostRight
-                        && left.substring(0, hostLeft).equals(right.substring(0, hostRight))
-                        && left.substring(portLeft).equals(right.substring(portRight))
-                        && !Collections.disjoint(
-                                addresses(left.substring(hostLeft, portLeft)),
-                                addresses(right.substring(hostRight, portRight))));
+        if (left.equals(right)) {
+            return true;
+        }
+        Url one;
+        Url other;
+        try {
+            one = Url.parse(left);
+            other = Url.parse(right);
+        } catch (IllegalArgumentException e) {
+            // etcd stores any text as the URL of a member that is updated. It equals only itself.
+            return false;
+        }
+        return one.scheme().equals(other.scheme())
+                && !one.host().isEmpty()
+                && !other.host().isEmpty()
+                && !one.port().isEmpty()
+                && one.port().equals(other.port())
+                && !Collections.disjoint(addresses(one.host()), addresses(other.host()));
     }
 
     private static Set<InetAddress> addresses(String host) {

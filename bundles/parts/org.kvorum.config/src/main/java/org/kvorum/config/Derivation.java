@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.text.Url;
 
 /** Defaults that depend on other settings. */
 final class Derivation {
@@ -61,14 +62,15 @@ final class Derivation {
     /** If a member listens on a wildcard address, advertises the address that others can most likely reach. */
     private static void advertise(Map<String, String> values, Flags flags, String listen, String advertise, Host host) {
         var urls = UrlList.urls(value(values, listen));
-        if (urls.isEmpty() || UrlList.isSocket(urls.get(0)) || !isDefault(values, flags, advertise)) {
+        if (urls.isEmpty() || Url.parse(urls.get(0)).isSocket() || !isDefault(values, flags, advertise)) {
             return;
         }
-        var url = urls.get(0);
-        if (UrlList.host(url).equals(ANY)) {
-            var scheme = UrlList.scheme(value(values, advertise));
+        var url = Url.parse(urls.get(0));
+        if (url.host().equals(ANY)) {
+            var scheme =
+                    Url.parse(UrlList.urls(value(values, advertise)).get(0)).scheme();
             host.defaultRouteAddress()
-                    .ifPresent(address -> values.put(advertise, scheme + "://" + address + ":" + UrlList.port(url)));
+                    .ifPresent(address -> values.put(advertise, scheme + "://" + address + ":" + url.port()));
         }
     }
 

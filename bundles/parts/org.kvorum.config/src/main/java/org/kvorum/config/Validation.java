@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.text.GoDuration;
+import org.kvorum.text.Url;
 
 /** Checks combinations of settings that are each valid. */
 final class Validation {
@@ -47,18 +48,16 @@ final class Validation {
     private void urls() throws SettingException {
         for (var flag :
                 List.of("listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
-            for (var url : settings.list(flag)) {
-                require(
-                        UrlList.isSocket(url) || bindable(UrlList.host(url)),
-                        "expected IP in URL for binding (" + url + ")");
-                require(
-                        UrlList.isSocket(url) || isPort(UrlList.port(url)),
-                        "invalid port in URL for binding (" + url + ")");
+            for (var text : settings.list(flag)) {
+                var url = Url.parse(text);
+                require(url.isSocket() || bindable(url.host()), "expected IP in URL for binding (" + url + ")");
+                require(url.isSocket() || isPort(url.port()), "invalid port in URL for binding (" + url + ")");
             }
         }
         for (var flag : List.of("initial-advertise-peer-urls", "advertise-client-urls")) {
-            for (var url : settings.list(flag)) {
-                boolean named = UrlList.isSocket(url) || !UrlList.host(url).isEmpty();
+            for (var text : settings.list(flag)) {
+                var url = Url.parse(text);
+                boolean named = url.isSocket() || !url.host().isEmpty();
                 require(
                         named,
                         "--" + flag + " \"" + settings.text(flag) + "\" must be \"host:port\": unexpected empty host ("

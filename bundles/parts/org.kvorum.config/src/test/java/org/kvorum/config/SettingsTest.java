@@ -89,7 +89,7 @@ class SettingsTest {
         "http://localhost:1",
         "http://127.0.0.1:1",
         "http://[::1]:1",
-        "http://[fe80::1%eth0]:1",
+        "http://[fe80::1%25eth0]:1",
         "https://0.0.0.0:1",
         "unix://socket",
         "unixs:///run/a.sock"

@@ -7,6 +7,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import org.kvorum.text.HostPort;
 
 /**
  * The address of a server.
@@ -73,21 +74,14 @@ record Endpoint(String scheme, String authority) {
     }
 
     private String host() {
-        int colon = authority.lastIndexOf(':');
-        String host = colon < 0 ? authority : authority.substring(0, colon);
-        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+        return HostPort.hostOf(authority);
     }
 
+    /** Returns 0 for an invalid port, so that the connection fails as it does in etcdctl. */
     private int port() {
-        int colon = authority.lastIndexOf(':');
-        return colon < 0 ? 0 : port(authority.substring(colon + 1));
-    }
-
-    private static int port(String text) {
         try {
-            int port = Integer.parseInt(text);
-            return port >= 0 && port < 65536 ? port : 0;
-        } catch (NumberFormatException none) {
+            return HostPort.parse(authority).port();
+        } catch (IllegalArgumentException none) {
             return 0;
         }
     }

@@ -14,6 +14,7 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.HttpsURLConnection;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
+import org.kvorum.tls.ClientTls;
 import org.kvorum.tls.Pem;
 
 /**
@@ -67,8 +68,9 @@ public record TlsSettings(
             SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
             if (skipVerify) {
                 context.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else if (!cacert.isEmpty()) {
-                context.trustManager(readable(cacert));
+            } else {
+                context.trustManager(ClientTls.trusting(
+                        cacert.isEmpty() ? "" : readable(cacert).getPath()));
             }
             if (!cert.isEmpty()) {
                 // not by Netty, which reads only keys of PKCS #8; those of kubeadm and cfssl are older

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.kvorum.text.Url;
 
 /**
  * Replaces port 0 in URLs by free ports. They are chosen before the server starts, because a member publishes its URLs before it listens, and keeps them
@@ -46,7 +46,7 @@ final class FreePorts {
     }
 
     private static String at(String url, List<ServerSocket> held) throws IOException {
-        var host = InetAddress.getByName(URI.create(url).getHost());
+        var host = InetAddress.getByName(Url.ofMember(url).host());
         for (int tries = 1; ; tries++) {
             try {
                 int port = next(host);

@@ -4,7 +4,6 @@ package org.kvorum.launcher;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.text.Url;
 
 /** Checks the ports for clients before the start. The member opens them last, when it has already created its cluster or changed its data directory. */
 final class ClientPorts {
@@ -43,8 +43,8 @@ final class ClientPorts {
         for (var url : urls) {
             if (url.startsWith("http")) {
                 try (var socket = new ServerSocket()) {
-                    var address = URI.create(url);
-                    socket.bind(new InetSocketAddress(address.getHost(), address.getPort()));
+                    var address = Url.ofMember(url).address();
+                    socket.bind(new InetSocketAddress(address.host(), address.port()));
                 } catch (IOException e) {
                     return Optional.of("cannot listen on " + url + ": " + e.getMessage());
                 } catch (IllegalArgumentException e) {

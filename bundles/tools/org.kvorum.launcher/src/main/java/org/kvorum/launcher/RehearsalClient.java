@@ -13,6 +13,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.text.HostPort;
 
 /**
  * Sends the requests of a {@link Rehearsal}, one after the other. The field numbers are those of etcd's {@code rpc.proto}.
@@ -121,8 +122,9 @@ record RehearsalClient(URI url, int times) {
     }
 
     private Socket connect() throws IOException {
+        var address = HostPort.parse(url.getAuthority());
         var sockets = url.getScheme().equals("https") ? TrustAll.sockets() : SocketFactory.getDefault();
-        var socket = sockets.createSocket(url.getHost(), url.getPort());
+        var socket = sockets.createSocket(address.host(), address.port());
         socket.setTcpNoDelay(true);
         return socket;
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ClientPortsTest {
     @Test
     void namesThePortOfAnotherProcess() throws IOException {
-        var urls = List.of("http://127.0.0.1:0", "http://no_host:0", "unix://localhost:0");
+        var urls = List.of("http://127.0.0.1:0", "http://localhost", "unix://localhost:0");
         assertThat(ClientPorts.unavailable(urls)).isEmpty();
 
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -23,6 +23,7 @@ import org.kvorum.cli.Host;
 import org.kvorum.cli.Programs;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.Streams;
+import org.kvorum.text.Url;
 
 /** Runs the commands of kvorumctl on a member of this process, over a channel without a socket. */
 final class KvorumctlRun {
@@ -147,7 +148,7 @@ final class KvorumctlRun {
         }
 
         private static ManagedChannel open(String url) {
-            var address = url.contains("://") ? URI.create(url).getAuthority() : url;
+            var address = url.contains("://") ? Url.parse(url).authority() : url;
             return NettyChannelBuilder.forTarget(address).usePlaintext().build();
         }
 

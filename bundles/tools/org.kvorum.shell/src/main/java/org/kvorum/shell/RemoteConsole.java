@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +19,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.text.HostPort;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -95,17 +95,19 @@ public final class RemoteConsole {
     }
 
     private static ServerSocket listen(String address) throws IOException {
-        var uri = URI.create("tcp://" + address);
-        if (uri.getHost() == null || uri.getPort() < 0) {
-            throw new IllegalArgumentException("--console-listen takes HOST:PORT, not \"" + address + "\"");
+        HostPort parsed;
+        try {
+            parsed = HostPort.parse(address);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--console-listen takes HOST:PORT, not \"" + address + "\"", e);
         }
-        var host = InetAddress.getByName(uri.getHost());
+        var host = InetAddress.getByName(parsed.host());
         if (!host.isLoopbackAddress()) {
-            throw new IllegalArgumentException("--console-listen takes a loopback address, not " + uri.getHost());
+            throw new IllegalArgumentException("--console-listen takes a loopback address, not " + parsed.host());
         }
         var socket = new ServerSocket();
         try {
-            socket.bind(new InetSocketAddress(host, uri.getPort()));
+            socket.bind(new InetSocketAddress(host, parsed.port()));
         } catch (IOException e) {
             socket.close();
             throw e;

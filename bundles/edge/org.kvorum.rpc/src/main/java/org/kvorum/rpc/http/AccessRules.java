@@ -3,6 +3,7 @@ package org.kvorum.rpc.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
+import org.kvorum.text.HostPort;
 import org.kvorum.text.JsonString;
 
 /**
@@ -32,7 +33,7 @@ record AccessRules(List<String> origins, List<String> hosts) {
 
     /** Answers a request that names an unknown host. Returns whether it has answered. */
     boolean refusesHost(HttpExchange exchange) {
-        var host = withoutPort(exchange.host());
+        var host = HostPort.hostOf(exchange.host());
         if (!hosts.isEmpty()
                 && !hosts.contains("*")
                 && !hosts.contains(host)
@@ -54,12 +55,5 @@ record AccessRules(List<String> origins, List<String> hosts) {
         exchange.header("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
         exchange.header("Access-Control-Allow-Origin", origin);
         exchange.header("Access-Control-Allow-Headers", "accept, content-type, authorization");
-    }
-
-    private static String withoutPort(String host) {
-        int bracket = host.lastIndexOf(']');
-        int colon = host.lastIndexOf(':');
-        var name = colon > bracket ? host.substring(0, colon) : host;
-        return name.startsWith("[") && name.endsWith("]") ? name.substring(1, name.length() - 1) : name;
     }
 }

@@ -19,6 +19,7 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.text.HostPort;
 
 /** Sends DNS queries to the name servers of the system, or to a configured server. */
 final class NameServer implements Names {
@@ -52,12 +53,8 @@ final class NameServer implements Names {
 
     /** Parses {@code host} or {@code host:port}. An IPv6 address with a port needs brackets. */
     static HostPort parse(String text) {
-        int colon = text.lastIndexOf(':');
-        boolean bare = colon < 0 || text.endsWith("]") || (text.indexOf(':') < colon && !text.startsWith("["));
         try {
-            var server = bare
-                    ? new HostPort(text.startsWith("[") ? text.substring(1, text.length() - 1) : text, PORT)
-                    : HostPort.parse(text);
+            var server = HostPort.hasPort(text) ? HostPort.parse(text) : new HostPort(HostPort.hostOf(text), PORT);
             if (HOST.matcher(server.host()).matches() && server.port() > 0 && server.port() < 1 << 16) {
                 return server;
             }

@@ -29,7 +29,7 @@ final class ResolverFile {
             }
         }
         return domains.stream()
-                .map(HostPort::withoutDot)
+                .map(SrvRecord::withoutDot)
                 .filter(domain -> !domain.isEmpty())
                 .toList();
     }

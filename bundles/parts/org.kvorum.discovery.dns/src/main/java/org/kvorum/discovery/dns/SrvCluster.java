@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.text.HostPort;
+import org.kvorum.text.Url;
 
 /**
  * Derives the initial cluster from the SRV records of a domain. The member itself has its own name; the other members have numbers as names.
@@ -40,15 +42,18 @@ final class SrvCluster {
 
     private record Service(String scheme, String name) {}
 
-    private record Url(String scheme, HostPort endpoint) {
-        static List<Url> of(List<String> texts) {
-            var urls = new ArrayList<Url>();
+    private record Endpoint(String scheme, HostPort endpoint) {
+        static List<Endpoint> of(List<String> texts) {
+            var urls = new ArrayList<Endpoint>();
             for (var text : texts) {
-                int colon = text.indexOf("://");
-                var scheme = text.substring(0, colon);
+                var url = Url.ofMember(text);
                 // A Unix socket has no address to compare.
-                if (!scheme.startsWith("unix")) {
-                    urls.add(new Url(scheme, HostPort.parse(text.substring(colon + 3))));
+                if (!url.isSocket()) {
+                    urls.add(new Endpoint(
+                            url.scheme(),
+                            new HostPort(
+                                    SrvRecord.withoutDot(url.host()),
+                                    url.address().port())));
                 }
             }
             return urls;
@@ -69,7 +74,7 @@ final class SrvCluster {
      */
     String find(String domain, String suffix) throws NotYetException {
         var own = ownUrls();
-        var found = new LinkedHashSet<Url>();
+        var found = new LinkedHashSet<Endpoint>();
         var services = List.of(
                 new Service("https", "_etcd-server-ssl" + suffix + "._tcp." + domain),
                 new Service("http", "_etcd-server" + suffix + "._tcp." + domain));
@@ -77,7 +82,7 @@ final class SrvCluster {
             names.services(service.name()).stream()
                     .filter(record -> !record.target().isEmpty())
                     .sorted(ORDER)
-                    .forEach(record -> found.add(new Url(service.scheme(), record.endpoint())));
+                    .forEach(record -> found.add(new Endpoint(service.scheme(), record.endpoint())));
         }
         if (found.isEmpty()) {
             throw new NotYetException("no SRV records for "
@@ -86,9 +91,9 @@ final class SrvCluster {
         return named(found, own);
     }
 
-    private Map<Url, Set<InetAddress>> ownUrls() throws NotYetException {
-        var own = new HashMap<Url, Set<InetAddress>>();
-        for (var url : Url.of(peerUrls)) {
+    private Map<Endpoint, Set<InetAddress>> ownUrls() throws NotYetException {
+        var own = new HashMap<Endpoint, Set<InetAddress>>();
+        for (var url : Endpoint.of(peerUrls)) {
             own.put(url, names.addresses(url.endpoint().host()));
         }
         if (own.isEmpty()) {
@@ -99,7 +104,7 @@ final class SrvCluster {
         return own;
     }
 
-    private String named(Set<Url> found, Map<Url, Set<InetAddress>> own) throws NotYetException {
+    private String named(Set<Endpoint> found, Map<Endpoint, Set<InetAddress>> own) throws NotYetException {
         var pairs = new ArrayList<String>();
         boolean self = false;
         int number = 0;
@@ -114,13 +119,13 @@ final class SrvCluster {
         }
         if (!self) {
             throw new NotYetException("cannot find local etcd member \"" + name + "\" in SRV records; they name "
-                    + String.join(",", found.stream().map(Url::toString).toList())
+                    + String.join(",", found.stream().map(Endpoint::toString).toList())
                     + ", and --initial-advertise-peer-urls is " + String.join(",", peerUrls));
         }
         return String.join(",", pairs);
     }
 
-    private boolean isOwn(Url url, Map<Url, Set<InetAddress>> own) throws NotYetException {
+    private boolean isOwn(Endpoint url, Map<Endpoint, Set<InetAddress>> own) throws NotYetException {
         var addresses = names.addresses(url.endpoint().host());
         for (var mine : own.entrySet()) {
             if (mine.getKey().endpoint().port() == url.endpoint().port()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.discovery.dns;
 
+import org.kvorum.text.HostPort;
+
 /**
  * An SRV record.
  *
@@ -17,7 +19,11 @@ record SrvRecord(int priority, int weight, int port, String target) {
                 Integer.parseInt(fields[0]),
                 Integer.parseInt(fields[1]),
                 Integer.parseInt(fields[2]),
-                HostPort.withoutDot(fields[3]));
+                withoutDot(fields[3]));
+    }
+
+    static String withoutDot(String name) {
+        return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 
     HostPort endpoint() {

@@ -12,12 +12,6 @@ import org.kvorum.api.discovery.DiscoveryException;
 
 final class HostPortTest {
     @ParameterizedTest
-    @CsvSource({"a.b:1,a.b,a.b:1", "a.b.:1,a.b,a.b:1", "[::1]:1,::1,[::1]:1", "127.0.0.1:1,127.0.0.1,127.0.0.1:1"})
-    void addressInAUrlLosesItsDotAndKeepsItsBrackets(String text, String host, String written) {
-        assertThat(HostPort.parse(text)).isEqualTo(new HostPort(host, 1)).hasToString(written);
-    }
-
-    @ParameterizedTest
     @CsvSource({
         "10.0.0.1,10.0.0.1:53",
         "10.0.0.1:5353,10.0.0.1:5353",

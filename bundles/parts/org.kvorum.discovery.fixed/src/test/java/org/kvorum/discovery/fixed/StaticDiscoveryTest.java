@@ -40,7 +40,7 @@ final class StaticDiscoveryTest {
                 "a=|URL scheme must be http, https, unix, or unixs: ",
                 "a=ftp://a:1|URL scheme must be http, https, unix, or unixs: ftp://a:1",
                 "a=http://a|URL address does not have the form \"host:port\": http://a",
-                "a=http://::1:2380|URL address does not have the form \"host:port\": http://::1:2380",
+                "a=http://::1:2380|invalid port \"::1:2380\" after host",
                 "a=http://a:1/b|URL must not contain a path: http://a:1/b",
             })
     void refusesInvalidListsWithTheReason(String list, String complaint) {

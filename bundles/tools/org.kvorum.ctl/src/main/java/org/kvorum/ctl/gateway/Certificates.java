@@ -3,15 +3,13 @@ package org.kvorum.ctl.gateway;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
+import org.kvorum.tls.ClientTls;
 
 /** Checks the certificates of endpoints before connections are forwarded to them. */
 final class Certificates {
@@ -26,18 +24,8 @@ final class Certificates {
      * @throws GeneralSecurityException if it does not contain certificates
      */
     Certificates(Path authorities) throws IOException, GeneralSecurityException {
-        var store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        try (var file = Files.newInputStream(authorities)) {
-            int number = 0;
-            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(file)) {
-                store.setCertificateEntry("authority" + number++, certificate);
-            }
-        }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
         var context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
+        context.init(null, new TrustManager[] {ClientTls.trusting(authorities.toString())}, null);
         this.sockets = context.getSocketFactory();
     }
 
@@ -48,9 +36,6 @@ final class Certificates {
      */
     void check(Target target) throws IOException {
         try (var socket = (SSLSocket) sockets.createSocket()) {
-            var parameters = socket.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            socket.setSSLParameters(parameters);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.connect(new InetSocketAddress(target.host(), target.port()), TIMEOUT_MILLIS);
             socket.startHandshake();

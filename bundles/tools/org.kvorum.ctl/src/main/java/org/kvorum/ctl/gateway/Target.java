@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.ctl.gateway;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import org.kvorum.text.HostPort;
+import org.kvorum.text.Url;
 
 /**
  * An endpoint to which connections can be forwarded.
@@ -20,16 +20,12 @@ record Target(String host, int port, int priority, int weight) {
      */
     static Target parse(String text, int priority, int weight) {
         try {
-            var uri = new URI(text.contains("://") ? text : "tcp://" + text);
-            if (uri.getHost() != null && uri.getPort() >= 0 && uri.getPort() <= 65535) {
-                var host = uri.getHost();
-                return new Target(
-                        host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
-                        uri.getPort(),
-                        priority,
-                        weight);
+            var address =
+                    Url.parse(text.contains("://") ? text : "tcp://" + text).address();
+            if (!address.host().isEmpty()) {
+                return new Target(address.host(), address.port(), priority, weight);
             }
-        } catch (URISyntaxException e) {
+        } catch (IllegalArgumentException e) {
             // reported below
         }
         throw new IllegalArgumentException("\"" + text + "\" is not an endpoint: write HOST:PORT");
@@ -37,6 +33,6 @@ record Target(String host, int port, int priority, int weight) {
 
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return new HostPort(host, port).toString();
     }
 }
