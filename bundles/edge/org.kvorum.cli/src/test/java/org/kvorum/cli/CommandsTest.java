@@ -95,7 +95,7 @@ class CommandsTest {
     @Test
     void unambiguousPrefixOfANameIsEnough() {
         assertThat(run("vers")).isZero();
-        assertThat(output.toString(StandardCharsets.UTF_8)).startsWith("etcdctl version: 3.7.1\n");
+        assertThat(output.toString(StandardCharsets.UTF_8)).startsWith("etcdctl version: 3.7.5\n");
     }
 
     @Test

@@ -362,7 +362,7 @@ final class GrpcEdgeTest {
     void returnsStatusMembersAlarmsAndHashes() {
         var maintenance = MaintenanceGrpc.newBlockingStub(fixture.channel);
         var status = maintenance.status(StatusRequest.getDefaultInstance());
-        assertThat(status.getVersion()).isEqualTo("3.7.1");
+        assertThat(status.getVersion()).isEqualTo("3.7.5");
         assertThat(status.getLeader()).isEqualTo(FakeMember.ID);
         assertThat(status.getRaftIndex()).isEqualTo(12);
         assertThat(status.getRaftAppliedIndex()).isEqualTo(11);

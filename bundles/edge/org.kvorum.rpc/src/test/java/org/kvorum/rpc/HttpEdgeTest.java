@@ -65,7 +65,7 @@ final class HttpEdgeTest {
         var version = get("/version");
 
         assertThat(version.body())
-                .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+                .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
         assertThat(version.headers().firstValue("content-type")).contains("application/json");
         assertThat(version.headers().firstValue("access-control-allow-origin")).contains("*");
     }

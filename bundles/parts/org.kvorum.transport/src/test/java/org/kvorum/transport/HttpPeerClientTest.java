@@ -58,7 +58,7 @@ final class HttpPeerClientTest {
         var members = get(client.members(urls, TIMEOUT));
         assertThat(members.clusterId()).isEqualTo(Node.CLUSTER);
         assertThat(members.members()).isEqualTo(node.members());
-        assertThat(get(client.version(urls, TIMEOUT))).isEqualTo(new PeerVersions("3.7.1", "3.7.0", "3.7.0"));
+        assertThat(get(client.version(urls, TIMEOUT))).isEqualTo(new PeerVersions("3.7.5", "3.7.0", "3.7.0"));
         assertThat(get(client.downgradeEnabled(urls, TIMEOUT))).isTrue();
         assertThat(get(client.status(urls, TIMEOUT))).isEqualTo(node.status());
     }
@@ -115,7 +115,7 @@ final class HttpPeerClientTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "{\"etcdserver\":{}}", "{\"etcdserver\":[\"3.7.1\",\"3.7.1\"]}", "what"})
+    @ValueSource(strings = {"[]", "{\"etcdserver\":{}}", "{\"etcdserver\":[\"3.7.5\",\"3.7.5\"]}", "what"})
     void anInvalidAnswerIsAFailure(String nonsense) throws IOException {
         var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
@@ -133,7 +133,7 @@ final class HttpPeerClientTest {
                     .withCauseInstanceOf(PeerUnavailableException.class);
             assertThat(client.version(List.of(stranger, node.url()), TIMEOUT).toCompletableFuture())
                     .succeedsWithin(TIMEOUT)
-                    .isEqualTo(new PeerVersions("3.7.1", "3.7.0", "3.7.0"));
+                    .isEqualTo(new PeerVersions("3.7.5", "3.7.0", "3.7.0"));
         } finally {
             server.stop(0);
         }

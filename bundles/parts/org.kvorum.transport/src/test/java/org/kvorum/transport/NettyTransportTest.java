@@ -141,7 +141,7 @@ final class NettyTransportTest {
     @Test
     void reconnectsToAPeerThatEndsEveryStreamAtOnceWithPauses() throws Exception {
         var answer =
-                "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.1\r\nX-Etcd-Cluster-ID: c1\r\nTransfer-Encoding: chunked\r\n\r\n";
+                "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.5\r\nX-Etcd-Cluster-ID: c1\r\nTransfer-Encoding: chunked\r\n\r\n";
         try (var a = Node.start(0xa, directory);
                 var hasty = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             long begun = System.nanoTime();

@@ -71,7 +71,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
         this.id = id;
         this.snapDirectory = directory.resolve(Long.toHexString(id)).resolve("snap");
         var options = new TransportOptions(
-                id, CLUSTER, "3.7.1", "3.0.0", advertised, snapDirectory, timeout, timeout, timeout);
+                id, CLUSTER, "3.7.5", "3.0.0", advertised, snapDirectory, timeout, timeout, timeout);
         this.transport = factory.listen(List.of(url), new SystemEnvironment()).open(options, this, this);
         transport.start();
     }
@@ -225,7 +225,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
 
     @Override
     public PeerVersions versions() {
-        return new PeerVersions("3.7.1", "3.7.0", "3.7.0");
+        return new PeerVersions("3.7.5", "3.7.0", "3.7.0");
     }
 
     @Override

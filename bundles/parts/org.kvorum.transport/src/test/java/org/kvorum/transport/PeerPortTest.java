@@ -92,7 +92,7 @@ final class PeerPortTest {
         assertAnswer(wire().get("/raft/stream/msgapp/who"), 404, "invalid from\n");
         var unknown = wire().get(path);
         assertAnswer(unknown, 404, "error sender not found\n");
-        assertThat(unknown.headers().firstValue("X-Server-Version")).contains("3.7.1");
+        assertThat(unknown.headers().firstValue("X-Server-Version")).contains("3.7.5");
         node.transport.addPeer(0xb, List.of("http://127.0.0.1:1"));
         Await.until("it is known", () -> statusOf(wire().with("X-Raft-To", "c"), path) == 412);
         assertAnswer(wire().with("X-Raft-To", "c").get(path), 412, "to field mismatch\n");
@@ -161,7 +161,7 @@ final class PeerPortTest {
                         + "{\"id\":2,\"peerURLs\":[\"http://h:2\",\"http://h:3\"],\"name\":\"a\\u003cb\","
                         + "\"clientURLs\":[\"http://h:4\"]}]\n");
         assertThat(wire().get("/version").body())
-                .isEqualTo("{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+                .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
         assertThat(wire().get("/downgrade/enabled").body()).isEqualTo("true");
         assertThat(wire().send("GET", "/members/hashkv", Bytes.utf8("{\"revision\":7}"))
                         .body())

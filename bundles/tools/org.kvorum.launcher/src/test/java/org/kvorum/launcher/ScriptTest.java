@@ -78,7 +78,7 @@ class ScriptTest {
         assertThat(ended)
                 .isEqualTo(new Ended(
                         0, VersionText.text(System.getProperty("os.name"), System.getProperty("os.arch")), ""));
-        assertThat(ended.out()).startsWith("etcd Version: 3.7.1\nGit SHA: ");
+        assertThat(ended.out()).startsWith("etcd Version: 3.7.5\nGit SHA: ");
     }
 
     @Test

@@ -55,7 +55,7 @@ class PlatformTest {
         assertThat(console.run("lease list")).startsWith("found 1 leases\n");
         assertThat(console.run("member list"))
                 .contains("STATUS", "started", framework.seat().peerUrl());
-        assertThat(console.run("endpoint status")).contains("ENDPOINT", "3.7.1", "true");
+        assertThat(console.run("endpoint status")).contains("ENDPOINT", "3.7.5", "true");
         assertThat(console.run("status --json")).contains("\"leader\":");
         assertThat(console.run("endpoint health")).contains("HEALTH");
         assertThat(console.run("compact 3")).isEqualTo("compacted revision 3\n");

@@ -290,7 +290,7 @@ class EndToEndTest {
         assertThat(members.get(0).getPeerURIs()).extracting(Object::toString).containsExactly(member.peerUrl());
         var status = get(
                 client.getMaintenanceClient().statusMember(member.clientUrls().get(0)));
-        assertThat(status.getVersion()).isEqualTo("3.7.1");
+        assertThat(status.getVersion()).isEqualTo("3.7.5");
         assertThat(status.getLeader()).isEqualTo(members.get(0).getId());
         assertThat(status.getRaftTerm()).isEqualTo(2);
     }

@@ -53,7 +53,6 @@ public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implement
                 .unsigned("Leader", status.getLeader())
                 .plain("IsLearner", status.getIsLearner())
                 .unsigned("RaftIndex", status.getRaftIndex())
-                .unsigned("RaftTerm", status.getRaftTerm())
                 .unsigned("RaftAppliedIndex", status.getRaftAppliedIndex())
                 .plain("Errors", "[" + String.join(" ", status.getErrorsList()) + "]")
                 .quoted("Endpoint", endpoint)

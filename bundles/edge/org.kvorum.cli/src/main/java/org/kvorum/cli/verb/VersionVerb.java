@@ -13,7 +13,7 @@ final class VersionVerb implements Verb {
 
     @Override
     public int run(Call call) {
-        call.output().line("etcdctl version: 3.7.1").line("API version: 3.7").flush();
+        call.output().line("etcdctl version: 3.7.5").line("API version: 3.7").flush();
         return 0;
     }
 }

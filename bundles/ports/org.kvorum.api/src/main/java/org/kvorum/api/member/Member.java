@@ -31,7 +31,7 @@ public interface Member {
     String NAME = "kvorum.member";
 
     /** The etcd version that a member reports to clients and to other members. */
-    String ETCD_VERSION = "3.7.1";
+    String ETCD_VERSION = "3.7.5";
 
     /** Returns the member's id. */
     long memberId();
