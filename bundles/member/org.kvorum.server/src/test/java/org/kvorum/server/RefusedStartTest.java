@@ -107,6 +107,15 @@ class RefusedStartTest {
     }
 
     @Test
+    void refusedStartCreatesNoStoreInADirectoryThatACrashHasLeft() throws Exception {
+        restored().write();
+        Files.createDirectories(file("kvorum/bbolt-0000000000000025"));
+        Files.write(file("snap/db"), new byte[8192]);
+
+        refused("not a bbolt database");
+    }
+
+    @Test
     void zerosInTheMiddleOfTheLogAreNotCutOff() throws Exception {
         cluster.found("a");
         writeAndStop(0, 60);

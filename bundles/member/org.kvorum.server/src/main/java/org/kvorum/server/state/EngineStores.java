@@ -85,6 +85,9 @@ public final class EngineStores {
     /** Opens the newest complete store, or creates one if there is none. The others stay until {@link #keepOnly}. */
     public Named openNewest() throws IOException {
         for (var name : filledNewestFirst()) {
+            if (isVacant(parent.resolve(name))) {
+                continue;
+            }
             var store = open(name);
             boolean newest = false;
             try {
@@ -99,6 +102,13 @@ public final class EngineStores {
             }
         }
         return new Named(isOfEtcd() ? open(databaseOfEtcd(parent).getParent()) : open(engine.name()), engine.name());
+    }
+
+    /** Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that is refused. */
+    private boolean isVacant(Path directory) throws IOException {
+        return isOfEtcd()
+                ? !disk.exists(directory.resolve(DATABASE))
+                : disk.list(directory).isEmpty();
     }
 
     /** Deletes all other stores, which must be closed. */
