@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.simulator.Damage.Kind;
 
 /**
@@ -178,10 +179,26 @@ final class Damages {
         var disk = now.machine.environment().disk();
         disk.setContent(
                 damage.file(),
-                now.ran
+                now.ran && !isUnreadSegment(damage, disk)
                         ? damage.mended(disk.contentOf(damage.file()))
                         : damage.before().toByteArray());
         now.machine.setDamaged(false);
         world.start(now.machine);
+    }
+
+    /** Returns whether the damaged file is an old segment that is still part of the log. No start has read it so far, but a later one may. */
+    private static boolean isUnreadSegment(Damage damage, MemoryDisk disk) {
+        long number = segmentNumber(damage.file());
+        boolean purged = damage.after() != null && disk.contentOf(damage.file()) == null;
+        return 0 <= number
+                && !purged
+                && !damage.kind().isInOneBlock()
+                && disk.files().stream().anyMatch(path -> segmentNumber(path) == number + 1);
+    }
+
+    /** Returns -1 for a file that is no segment of the log. */
+    private static long segmentNumber(Path path) {
+        var name = String.valueOf(path.getFileName());
+        return name.endsWith(".wal") ? Long.parseLong(name.substring(0, name.indexOf('-')), 16) : -1;
     }
 }

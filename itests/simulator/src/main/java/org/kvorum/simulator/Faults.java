@@ -92,9 +92,7 @@ final class Faults {
                 .filter(leader -> !leader.alarms(0).isEmpty())
                 .isPresent()) {
             world.trace().count("alarms at the quota");
-            world.machines().forEach(machine -> machine.member().ifPresent(member -> {
-                var unused = member.defragment();
-            }));
+            world.machines().forEach(Machine::defragment);
             later(dice.millis(50, 300), () -> alarm(DEACTIVATE));
         }
         later(dice.millis(300, 1500), this::makeRoom);

@@ -70,6 +70,8 @@ final class Machine {
     /** The longest time that a task takes, by the name of its loop. */
     private final Map<String, Long> slowLoops = new HashMap<>();
 
+    private final List<CompletableFuture<Void>> defragmentations = new ArrayList<>();
+
     private MemberStarter.@Nullable Started running;
     private Optional<Member> process = Optional.empty();
     private @Nullable Throwable broken;
@@ -164,6 +166,7 @@ final class Machine {
     Optional<String> start() {
         incarnation++;
         broken = null;
+        defragmentations.clear();
         disk.forgetFailures();
         trace.add(() -> name + " starts");
         var before = damaged ? files() : Map.<Path, Bytes>of();
@@ -286,6 +289,16 @@ final class Machine {
                 environment.kill();
             }
         }
+    }
+
+    /** Starts a defragmentation, if the member serves clients. */
+    void defragment() {
+        member().ifPresent(member -> defragmentations.add(member.defragment()));
+    }
+
+    boolean isDefragmenting() {
+        defragmentations.removeIf(CompletableFuture::isDone);
+        return !defragmentations.isEmpty();
     }
 
     /** Starts to move the member's data to the other storage engine. */

@@ -204,6 +204,11 @@ final class World {
 
     /** Checks that the member reports the size of its file, and that a defragmentation makes it small, even if a backup is being read at first. */
     private void checkSize(Machine machine) {
+        // The size does not include the temporary pages of a running defragmentation.
+        if (!goUntil(() -> !machine.isDefragmenting(), HEALING_MAX)) {
+            violation("size", machine.name() + " does not finish an earlier defragmentation");
+            return;
+        }
         var member = machine.member().orElseThrow();
         if (member.status().dbSizeBytes() < machine.databaseBytes()) {
             violation(
