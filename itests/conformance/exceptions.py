@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The allowed differences, each with a name and the reason.
-
-The etcd for this comparison has version 3.5; Kvorum corresponds to 3.7.1. Where these versions differ according to their documentation, 3.7.1 is correct.
-"""
+"""The allowed differences, each with a name and the reason. The etcd for this comparison has version 3.7."""
 
 import re
 from itertools import groupby
@@ -60,30 +57,17 @@ class Sorted:
 
 
 EXCEPTIONS = [
-    Replaced("version", "another release", r"\b3\.5\.30\b|\b3\.7\.1\b", "VERSION"),
-    Replaced("cluster-version", "another release", r"\b3\.[57](\.0)?\b", "MINOR"),
     Replaced("size", "engines store differently", r'("?[dD][bB]_?[sS]ize(_?[iI]n_?[uU]se)?"?\s?: ?)"?\d+"?', r"\1SIZE"),
     Replaced("size-in-words", "engines store differently", r"\b\d+(\.\d+)? [kMG]?B\b", "SIZE"),
+    Replaced("size-not-in-use", "engines store differently", r"\b\d+%", "SHARE"),
     Replaced("table-width", "the replaced texts had a different width", r"(?<=[│├┌└┬┼┴┤]) +| +(?=│)|─+", ""),
-    Replaced("alarm-text", "3.7 prints alarms with a different library, without a space at the end", r"(?<=alarm:NOSPACE) $", ""),
-    Replaced(
-        "auth-errors",
-        "3.5 does not translate all errors of the authentication",
-        r"rpc error: code = \w+ desc = (auth|etcdserver): (?=permission denied|user name is empty)",
-        "etcdserver: ",
-    ),
-    Unasked("auth-status", "3.7 answers everybody, 3.5 only users", r"^\$ (--user alice:a )?auth status$|/v3/auth/status"),
-    Unasked("status-of-users", "3.7 answers every user, 3.5 only root", r"alice:a endpoint status"),
-    Replaced("remaining", "the commands before took different times", r"(?<=remaining\()49\d(?=s\))", "REMAINING"),
+    Replaced("alarm-text", "Go's protobuf prints one or two spaces, by chance", r" +(?=alarm:NOSPACE)", " "),
+    Replaced("remaining", "the commands before took different times", r'(?<=remaining\()49\d(?=s\))|(?<="TTL": ")9\d(?=")', "REMAINING"),
     Sorted("attached-keys", "a lease's keys are a set", words=r"(?<=attached keys\(\[)[^]]+"),
     Sorted("checks", "health checks are a set", lines=r"^\[[+-]\]"),
-    Dropped("status-fields", "since 3.6", r'^ "(storageVersion|dbSizeQuota|downgradeInfo|hash_revision)":'),
-    Dropped("storage-version", "since 3.6", r'^ "storage": "MINOR"$'),
-    Replaced("last-field", "the comma before a dropped field", r",$", ""),
+    Replaced("index-of-users", "etcd also sends reads of users and roles through its log", r"(?<=true, false, 2, )\d{2,}, \d{2,}(?=, , , false$)", "INDEX"),
+    Dropped("canceled-watch", "the last line of the client, printed only if there is time", r"^Error: watch is canceled by the server$"),
     Dropped("runtime-series", "metrics of the Go runtime and the JVM", r"^(# )?(go|jvm)_"),
     Dropped("own-series", "additional metrics of Kvorum", r"^(# )?kvorum_"),
-    Dropped("store-series", "3.7 does not use its v2 store", r"^(# )?etcd_debugging_store_"),
-    Dropped("debug-range-series", "3.7 has only etcd_mvcc_range_total", r"^(# )?etcd_debugging_mvcc_range_total\b"),
     Dropped("interrupted", "a warning at the end of the client, printed only if there is time", r'"level":"warn".* = context canceled"'),
-    Unasked("sort-option", "3.5 accepts unknown numbers", r'"sort_order": 9'),
 ]

@@ -61,8 +61,13 @@ final class MixedCluster implements AutoCloseable {
 
     private static MixedCluster found(MixedCluster cluster, List<Kind> kinds) {
         kinds.forEach(cluster::next);
-        cluster.members.forEach(member -> cluster.spawn(member, "new"));
-        cluster.members.forEach(MixedMember::awaitReady);
+        try {
+            cluster.members.forEach(member -> cluster.spawn(member, "new"));
+            cluster.members.forEach(MixedMember::awaitReady);
+        } catch (AssertionError | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
         return cluster;
     }
 

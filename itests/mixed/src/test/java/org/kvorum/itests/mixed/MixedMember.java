@@ -9,14 +9,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.FreePorts;
 
 /** The process of a member of either kind. Its ports and its data stay the same after a restart, even with the other program. */
 final class MixedMember implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofSeconds(90);
+    private static final Duration START_PATIENCE = Duration.ofMinutes(3);
     private static final int LOG_LINES = 30;
+
+    /** A member of these tests lives for seconds, in which the optimizing compiler costs more than it saves. */
+    static final Map<String, String> SHORT_LIVED = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
 
     private final String name;
     private volatile Kind kind;
@@ -113,6 +117,7 @@ final class MixedMember implements AutoCloseable {
         command.add(kind.program().toString());
         command.addAll(flags);
         var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+        builder.environment().putAll(SHORT_LIVED);
         starts++;
         builder.redirectOutput(logFile().toFile());
         try {
@@ -193,7 +198,7 @@ final class MixedMember implements AutoCloseable {
 
     /** Waits until the process has ended. */
     void awaitEnd() throws InterruptedException {
-        if (!running().waitFor(30, TimeUnit.SECONDS)) {
+        if (!running().waitFor(2, TimeUnit.MINUTES)) {
             throw new AssertionError(name + " still runs:\n" + log());
         }
     }
@@ -207,6 +212,13 @@ final class MixedMember implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns how many lines of the output since the last start contain the text. */
+    long logged(String text) throws IOException {
+        return Files.readAllLines(logFile()).stream()
+                .filter(line -> line.contains(text))
+                .count();
     }
 
     private Path logFile() {

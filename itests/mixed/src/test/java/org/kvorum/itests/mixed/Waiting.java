@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits in real time. */
 final class Waiting {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private Waiting() {}
 

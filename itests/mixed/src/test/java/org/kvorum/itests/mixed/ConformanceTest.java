@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.mixed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The same commands get the same answers from etcd and from Kvorum: each group of {@code itests/conformance}. */
+@WithEtcd
+class ConformanceTest {
+    @BeforeAll
+    static void needsPython() {
+        assumeTrue(
+                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "python3"))),
+                "needs python3");
+    }
+
+    static List<String> groups() throws Exception {
+        return compare("--list")
+                .lines()
+                .filter(line -> !line.startsWith("except "))
+                .map(line -> line.substring(0, line.indexOf(':')))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("groups")
+    void answersAreEqual(String group) throws Exception {
+        assertThat(compare("--attempts", "4", group)).endsWith("equal\n");
+    }
+
+    private static String compare(String... arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of(
+                "../conformance/compare",
+                "--etcd=" + Kind.ETCD.program(),
+                "--etcdctl=" + Kind.ETCD.tool("etcdctl"),
+                "--kvorum=" + Kind.KVORUM.program()));
+        command.addAll(List.of(arguments));
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(MixedMember.SHORT_LIVED);
+        var process = builder.start();
+        try {
+            var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.waitFor()).as(output).isZero();
+            return output;
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+}
