@@ -139,4 +139,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The tests in src/test/optimized.txt run a second time, as a member runs: only the optimizing compiler reorders reads and writes of memory. -->
+    <profile>
+      <id>optimized</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/optimized.txt</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>optimized</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <argLine>${test.launcher}</argLine>
+                  <includesFile>src/test/optimized.txt</includesFile>
+                  <reportNameSuffix>optimized</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

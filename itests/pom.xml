@@ -29,6 +29,7 @@
     <module>simulator</module>
     <module>support</module>
     <module>wire</module>
+    <module>summary</module>
   </modules>
 
   <dependencyManagement>

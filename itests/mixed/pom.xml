@@ -17,6 +17,15 @@
   <properties>
     <!-- These tests wait for real processes, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
+    <!-- Two clusters at a time. Without the last line, JUnit starts another test whenever one waits. -->
+    <test.settings>
+      junit.jupiter.execution.timeout.default = 10 m
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 2
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 2
+    </test.settings>
   </properties>
 
   <dependencies>
@@ -64,4 +73,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and two modules of clusters at once would overload a small machine. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.itests.process</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+        </dependencies>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -95,6 +95,23 @@
 
   <build>
     <plugins>
+      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and the simulation would take their processors. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>distro</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.simulator</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+        </dependencies>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -112,6 +129,8 @@
               </includes>
               <systemPropertyVariables>
                 <kvorum.secure>true</kvorum.secure>
+                <!-- Replaces the option that turns off the optimizing compiler, so these members run with the launcher's own options. -->
+                <kvorum.java.opts>-XX:+TieredCompilation</kvorum.java.opts>
               </systemPropertyVariables>
             </configuration>
           </execution>

@@ -94,4 +94,46 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests read the results of these modules, and of all bundles. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>kvorum-bom</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>kvorum-image</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>kvorum-features</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.itests.modules</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.arch</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.health</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+        </dependencies>
+      </plugin>
+    </plugins>
+  </build>
 </project>

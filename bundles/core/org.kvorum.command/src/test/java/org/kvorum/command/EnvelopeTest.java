@@ -106,10 +106,13 @@ class EnvelopeTest {
     }
 
     private static WireWriter nested(int depth) {
+        var sizes = new int[2 * depth - 1];
+        for (int i = 1; i < sizes.length; i++) {
+            sizes[i] = 1 + WireWriter.varintSize(sizes[i - 1]) + sizes[i - 1];
+        }
         var message = new WireWriter(16);
-        for (int i = 1; i < depth; i++) {
-            var inner = message.toBytes();
-            message = new WireWriter(inner.length() + 16).message(2, op -> op.bytesPresent(4, inner));
+        for (int i = sizes.length - 2; i > 0; i -= 2) {
+            message.beginMessage(2, sizes[i]).beginMessage(4, sizes[i - 1]);
         }
         return message;
     }

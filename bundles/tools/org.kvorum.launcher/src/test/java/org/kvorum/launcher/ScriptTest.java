@@ -15,11 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
+@Tag("process")
 class ScriptTest {
     /** Surefire runs the tests of a module in the module's directory. */
     private static final Path PARTS = Path.of("../../../distro/lib");
@@ -69,6 +73,23 @@ class ScriptTest {
         var process = builder.start();
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
         return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+    }
+
+    @Test
+    void testsOfOptimizedCodeUseTheOptionsOfTheScript() throws Exception {
+        var top = Path.of("../../..");
+        var option = Pattern.compile("-XX:[\\w+=-]+");
+        var inPom =
+                Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
+        var inScript = Files.readString(top.resolve("distro/bin/kvorum"))
+                .replaceAll("(?s)^.*\\$memory_options|-XX:TrimNativeHeap.*", "");
+
+        assertThat(option.matcher(inPom).results().map(MatchResult::group))
+                .isNotEmpty()
+                .containsExactlyElementsOf(option.matcher(inScript)
+                        .results()
+                        .map(MatchResult::group)
+                        .toList());
     }
 
     @Test

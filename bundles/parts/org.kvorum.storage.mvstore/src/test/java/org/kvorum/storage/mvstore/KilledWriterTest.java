@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
@@ -14,6 +15,7 @@ import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
 /** After a SIGKILL in the middle of its batches, a process has lost no acknowledged batch, and no batch is incomplete. */
+@Tag("process")
 class KilledWriterTest {
     private static final int KILLS = 6;
 

@@ -565,7 +565,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void keepsEverythingOverAReopening() {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var options = options(temporary.resolve("reopened"));
         for (int round = 0; round < 4; round++) {
             try (var store = engine().open(options)) {
@@ -585,7 +585,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void whatWasWrittenSurvivesAKill() throws IOException {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var directory = temporary.resolve("killed");
         try (var store = engine().open(options(directory))) {
             for (int round = 1; round <= 5; round++) {
@@ -605,7 +605,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void refusesADirectoryThatIsInUse() {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var options = options(temporary.resolve("locked"));
         try (var store = engine().open(options)) {
             assertThatThrownBy(() -> engine().open(options))
@@ -618,7 +618,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void refusesADirectoryOfSomethingElse() throws IOException {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var directory = Files.createDirectory(temporary.resolve("foreign"));
         var file = Files.writeString(directory.resolve("db"), "something else");
         assertThatThrownBy(() -> engine().open(options(directory)))
@@ -630,7 +630,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void refusesAFileInPlaceOfTheDirectory() throws IOException {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var file = Files.writeString(temporary.resolve("file"), "something else");
         assertThatThrownBy(() -> engine().open(options(file)))
                 .isInstanceOf(StorageException.class)
@@ -639,7 +639,7 @@ public abstract class StorageEngineContract {
 
     @Test
     void opensWithoutForcingToDisk() {
-        assumeTrue(engine().durable());
+        assumeTrue(engine().durable(), "the engine is not durable");
         var options = new StoreOptions(temporary.resolve("unsafe"), CACHE_BYTES, false);
         try (var store = engine().open(options)) {
             store.write(numbered(A, 0, 100));
