@@ -3,8 +3,10 @@ package org.kvorum.simulator;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
@@ -17,6 +19,7 @@ final class Reshaping {
 
     private final World world;
     private final Dice dice;
+    private final Set<String> unwanted = new HashSet<>();
     private int lastNumber;
 
     Reshaping(World world) {
@@ -86,6 +89,7 @@ final class Reshaping {
 
     private void remove(Member leader, MemberInfo gone) {
         world.trace().add(() -> "remove " + nameOf(gone));
+        unwanted.add(nameOf(gone));
         var unused = leader.removeMember(gone.id())
                 .thenRun(() -> world.trace().count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
     }
@@ -136,6 +140,11 @@ final class Reshaping {
                                         .filter(each -> !each.learner() && !world.isRetired(nameOf(each)))
                                         .count()
                                 <= voters(member) / 2);
+    }
+
+    /** Returns whether the removal of a machine's member was requested. A removed member refuses {@code --force-new-cluster}. */
+    boolean mayBeRemoved(Machine machine) {
+        return unwanted.contains(machine.name());
     }
 
     static boolean knowsItself(Member member) {

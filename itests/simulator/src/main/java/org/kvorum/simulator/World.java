@@ -266,7 +266,8 @@ final class World {
     /** Loses all members but one, and returns the cluster that it makes with {@code --force-new-cluster}. Returns this one if no member is fit for that. */
     private World forceNewCluster() {
         var fit = machines.stream()
-                .filter(machine -> machine.member().isPresent() && !machine.mayFail())
+                .filter(machine ->
+                        machine.member().isPresent() && !machine.mayFail() && !reshaping.mayBeRemoved(machine))
                 .filter(machine -> machine.member().stream().anyMatch(Reshaping::knowsItself))
                 .toList();
         if (fit.isEmpty() || !run.isClean()) {

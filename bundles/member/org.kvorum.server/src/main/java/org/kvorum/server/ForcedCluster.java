@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.StartException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
@@ -61,6 +62,15 @@ final class ForcedCluster {
                 new WalRecovery(recovered.wal(), recovered.metadata(), hardState, entries, recovered.snapshots());
     }
 
+    /** Refuses a member that was removed. Its id is never accepted again, so the new cluster would have no voter. */
+    static void refuseIf(boolean removed, MemberInfo own) {
+        if (removed) {
+            throw new StartException(
+                    "cannot use --force-new-cluster: member " + Long.toHexString(own.id())
+                            + " has been removed from its cluster; use the data directory of another member, or restore a snapshot");
+        }
+    }
+
     /** Returns the content of the log after {@link #write}. */
     WalRecovery content() {
         return content;
@@ -91,6 +101,7 @@ final class ForcedCluster {
                     }
                     case ADD_LEARNER_NODE -> learners.add(change.nodeId());
                     case REMOVE_NODE -> {
+                        refuseIf(change.nodeId() == own.id(), own);
                         voters.remove(change.nodeId());
                         learners.remove(change.nodeId());
                     }

@@ -396,6 +396,7 @@ final class Opening {
         if (options.config().get(Setting.FORCE_NEW_CLUSTER)) {
             var own =
                     new MemberInfo(identity.memberId(), options.name(), options.advertisedPeerUrls(), List.of(), false);
+            ForcedCluster.refuseIf(membership.isRemoved(own.id()), own);
             var forced = new ForcedCluster(
                     parts.memberships(),
                     own,

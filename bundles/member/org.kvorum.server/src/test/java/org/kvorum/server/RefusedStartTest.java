@@ -28,10 +28,13 @@ import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.wal.FileWalFactory;
 
@@ -141,6 +144,15 @@ class RefusedStartTest {
         cluster.with("force-new-cluster", "true");
 
         refused("has applied log index 5 but the write-ahead log");
+    }
+
+    @Test
+    void newClusterIsNotForcedOnAMemberWhoseRemovalIsCommitted() throws Exception {
+        var removal = new ConfChange(1, ConfChangeType.REMOVE_NODE, EtcdDirectory.ID, Bytes.EMPTY);
+        restored().entry(EntryType.CONF_CHANGE, RaftCodec.encode(removal)).write();
+        cluster.with("force-new-cluster", "true");
+
+        refused("has been removed from its cluster");
     }
 
     @Test
