@@ -325,11 +325,6 @@ final class SimTransport implements Transport {
     }
 
     @Override
-    public int activePeers() {
-        return active.size();
-    }
-
-    @Override
     public PeerClient client() {
         return client;
     }

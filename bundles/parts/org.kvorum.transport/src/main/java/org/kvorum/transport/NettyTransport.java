@@ -217,13 +217,6 @@ final class NettyTransport implements Transport, Directory {
     }
 
     @Override
-    public int activePeers() {
-        return (int) activities.values().stream()
-                .filter(activity -> activity.sinceNanos().isPresent())
-                .count();
-    }
-
-    @Override
     public PeerClient client() {
         return client;
     }

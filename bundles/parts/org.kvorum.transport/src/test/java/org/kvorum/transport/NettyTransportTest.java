@@ -45,7 +45,7 @@ final class NettyTransportTest {
             Node.connect(a, b);
             a.reach(b);
             b.reach(a);
-            Await.until("both are active", () -> a.transport.activePeers() == 1 && b.transport.activePeers() == 1);
+            Await.until("both are active", () -> a.isActive(b) && b.isActive(a));
             a.forget();
             b.forget();
             List<Message> appends = appends(a, b, 500);
@@ -206,7 +206,7 @@ final class NettyTransportTest {
             Node.connect(b, c);
             for (int round = 0; round < 5; round++) {
                 a.reach(b);
-                Await.until("A writes a stream to B", () -> a.transport.activePeers() == 2);
+                Await.until("A writes a stream to B", () -> a.isActive(b) && a.isActive(c));
                 a.forget();
                 b.forget();
                 var tries = new AtomicInteger();
@@ -343,7 +343,7 @@ final class NettyTransportTest {
             a.transport.addPeer(b.id, List.of(b.url()));
             a.heartbeat(b, 1);
             Await.until("it is refused", () -> a.failures.contains(SendFailure.REFUSED));
-            assertThat(a.transport.activePeers()).isZero();
+            assertThat(a.isActive(b)).isFalse();
         }
     }
 

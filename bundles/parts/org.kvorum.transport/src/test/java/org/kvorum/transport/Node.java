@@ -181,6 +181,11 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
         return true;
     }
 
+    /** Returns whether the connection to the other node works. */
+    boolean isActive(Node other) {
+        return transport.activeSinceNanos(other.id).isPresent();
+    }
+
     @Override
     public boolean isRemoved(long id) {
         return removedIds.contains(id);

@@ -51,7 +51,7 @@ final class TlsTest {
             Node.connect(a, b);
             a.reach(b);
             b.reach(a);
-            Await.until("streams", () -> a.transport.activePeers() == 1 && b.transport.activePeers() == 1);
+            Await.until("streams", () -> a.isActive(b) && b.isActive(a));
         }
     }
 

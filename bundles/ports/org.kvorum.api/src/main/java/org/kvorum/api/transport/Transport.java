@@ -64,9 +64,6 @@ public interface Transport extends AutoCloseable {
     /** Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable without a failure; empty if it is not reachable. */
     OptionalLong activeSinceNanos(long id);
 
-    /** Returns how many peers are reachable now. */
-    int activePeers();
-
     /** Returns a client that shares this transport's loop; closing it does nothing. */
     PeerClient client();
 
