@@ -43,6 +43,7 @@ class CrashTest {
 
     /** The fail points that a lone member reaches while clients write, and while its history and its log are compacted. */
     private static final List<String> FAIL_POINTS = List.of(
+            "raftBeforeLeaderSend",
             "raftBeforeSave",
             "raftAfterSave",
             "raftBeforeAdvance",
