@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.FinalState;
 import org.kvorum.checker.HistoryChecker;
@@ -194,11 +195,31 @@ final class World {
         }
         if (run.isClean()) {
             hashAll();
+            machines.forEach(machine -> machine.member().ifPresent(member -> checkVoters(machine, member)));
             machines.forEach(Machine::countPages);
             judge(List.of(commonState()));
         }
         if (run.isClean()) {
             checkSize(dice.oneOf(machines));
+        }
+    }
+
+    /** Checks that the consensus counts the same voters as the state machine. */
+    private void checkVoters(Machine machine, Member member) {
+        var raft = member.raft();
+        goUntil(raft::isDone, HEALING_MAX);
+        var listed = member.members().stream()
+                .filter(each -> !each.learner())
+                .map(MemberInfo::id)
+                .sorted()
+                .toList();
+        if (raft.isDone() && !raft.isCompletedExceptionally()) {
+            var counted = raft.join().confState().voters().stream().sorted().toList();
+            if (!counted.equals(listed)) {
+                violation(
+                        "membership",
+                        machine.name() + " counts the votes of " + counted + ", but its voters are " + listed);
+            }
         }
     }
 

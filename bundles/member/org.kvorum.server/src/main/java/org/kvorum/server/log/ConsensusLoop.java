@@ -398,11 +398,15 @@ public final class ConsensusLoop {
         }
     }
 
-    /** Reports the applied index to Raft; returns whether it is a new one. */
+    /** Reports the applied index to Raft, unless a change of the membership must come first; returns whether it is a new one. */
     private boolean noteApplied() {
         // Read the index first: a change of the membership is counted before its index is set.
         long index = appliedIndex;
-        if (index <= notedIndex || 0 < unknownConfChanges.get()) {
+        return unknownConfChanges.get() == 0 && noteApplied(index);
+    }
+
+    private boolean noteApplied(long index) {
+        if (index <= notedIndex) {
             return false;
         }
         notedIndex = index;
@@ -429,8 +433,12 @@ public final class ConsensusLoop {
 
     /** Reports an applied change of the membership, empty if it was refused, and passes the resulting configuration to the consumer. */
     public void confChangeApplied(Optional<ConfChange> change, Consumer<ConfState> done) {
+        long before = appliedIndex;
         unknownConfChanges.incrementAndGet();
         execute(() -> {
+            // The change may follow a snapshot. Raft must know that first, or it would change the membership from
+            // before it.
+            noteApplied(before);
             done.accept(change.map(raft::applyConfChange)
                     .orElseGet(() -> raft.status().confState()));
             unknownConfChanges.decrementAndGet();

@@ -5,23 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.InlineEventLoop;
+import org.kvorum.env.sim.Simulation;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 
-/** The log in memory of the only member of a cluster. */
+/** How the loop passes on the progress of the applier. */
 final class ConsensusLoopTest implements ConsensusLoop.Outlets {
     private static final int MANY = 1200;
 
@@ -59,6 +65,35 @@ final class ConsensusLoopTest implements ConsensusLoop.Outlets {
         assertThat(loop.status()).isCompleted();
 
         assertThat(loop.entries(1, MANY).join()).isEmpty();
+    }
+
+    @Test
+    void aChangeOfTheMembersRightAfterASnapshotIsNotLost() {
+        var simulation = new Simulation(1);
+        var behind = new MemoryLog();
+        behind.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        loop = new ConsensusLoop(
+                1,
+                simulation.newEnvironment("follower").newEventLoop("raft", failure -> {}),
+                new Raft(RaftConfig.of(1, new Random(1)), behind),
+                behind,
+                this,
+                Duration.ofMillis(100));
+        var members = ConfState.of(List.of(1L, 2L, 3L), List.of());
+        var addition = new ConfChange(7, ConfChangeType.ADD_NODE, 4, Bytes.EMPTY);
+        loop.receive(new Message.InstallSnapshot(1, 2, 1, new Snapshot(10, 1, members, Bytes.EMPTY)));
+        loop.receive(new Message.Append(
+                1, 2, 1, 10, 1, List.of(new Entry(1, 11, EntryType.CONF_CHANGE, RaftCodec.encode(addition))), 11));
+        simulation.runFor(Duration.ZERO);
+
+        // The applier does all this before the loop runs again.
+        loop.applied(10);
+        loop.confChangeApplied(Optional.of(addition), configuration -> {});
+        loop.applied(11);
+        var status = loop.status();
+        simulation.runFor(Duration.ZERO);
+
+        assertThat(status.join().confState().voters()).containsExactly(1L, 2L, 3L, 4L);
     }
 
     @Override
