@@ -226,7 +226,9 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> defragment() {
-        return parts.unanswered.keep(parts.defragmentation.run());
+        // A defragmentation moves only some pages. Read all records first, so that it does not succeed on damaged data.
+        return parts.unanswered.keep(
+                parts.offload(() -> store().hash()).thenCompose(read -> parts.defragmentation.run()));
     }
 
     @Override

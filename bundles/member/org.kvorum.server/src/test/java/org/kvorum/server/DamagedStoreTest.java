@@ -43,6 +43,19 @@ class DamagedStoreTest {
     }
 
     @Test
+    void aDefragmentationDoesNotSucceedOnDamagedData() throws Exception {
+        try (var cluster =
+                new LocalCluster(directory).with("storage-engine", "bbolt").found("a")) {
+            fill(cluster, "a");
+            damage("a");
+
+            assertThatThrownBy(() -> get(cluster.member("a").defragment()))
+                    .hasCauseInstanceOf(DamagedStoreException.class);
+            assertThat(cluster.member("a").fault()).isPresent();
+        }
+    }
+
+    @Test
     void aDamagedLeaderHandsOver() throws Exception {
         try (var cluster =
                 new LocalCluster(directory).with("storage-engine", "bbolt").found("a", "b", "c")) {
