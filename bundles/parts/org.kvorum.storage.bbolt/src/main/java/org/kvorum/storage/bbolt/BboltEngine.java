@@ -117,7 +117,10 @@ public final class BboltEngine implements StorageEngine {
         output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION, Meta.NO_SEAL));
         output.page(Layout.LEAF, List.of());
         var making = directory.resolve(IN_MAKING);
-        disk.delete(making);
+        // Leave the remains of a crash alone: the start may still be refused, and must not have changed a file then.
+        for (int i = 1; disk.exists(making); i++) {
+            making = directory.resolve(IN_MAKING + "." + i);
+        }
         try (var file = disk.openForWriting(making)) {
             long position = 0;
             for (ByteBuffer buffer : output.pending()) {
