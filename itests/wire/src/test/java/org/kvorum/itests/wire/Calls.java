@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.rpc.ResponseStream;
@@ -53,7 +54,7 @@ final class Calls {
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),
                 new AuthService(member),
-                new HealthService(),
+                new HealthService(() -> true, recorder(EventLoop.class)),
                 new LockService(member, environment),
                 new ElectionService(member, environment));
     }

@@ -32,7 +32,7 @@ class CorruptionChecksTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"xodus, xodus", "bbolt, snap"})
+    @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
     void comparisonOfKeysFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithDamage(engine, store, true)) {
             awaitAlarm(cluster);
@@ -40,7 +40,7 @@ class CorruptionChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"xodus, xodus", "bbolt, snap"})
+    @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
     void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithDamage(engine, store, false)) {
             var compaction = new CompactionRequest(cluster.leader().store().revision(), true);
@@ -51,7 +51,7 @@ class CorruptionChecksTest {
 
     @Test
     void memberWithOtherKeysDoesNotStart() throws Exception {
-        try (var cluster = clusterWithDamage("xodus", "xodus", false)) {
+        try (var cluster = clusterWithDamage("xodus", "kvorum/xodus", false)) {
             cluster.stop("c");
             cluster.with("feature-gates", "InitialCorruptCheck=true");
             assertThatThrownBy(() -> cluster.restart("c"))

@@ -212,7 +212,8 @@ class ReconfigurationTest {
 
         assertThat(member.downgradeTarget()).isEqualTo("3.6.0");
         await(() -> member.status().clusterVersion().equals("3.6.0"));
-        assertThat(member.status().storageVersion()).isEqualTo("3.6.0");
+        // It follows when the snapshot for the older etcd is on disk.
+        await(() -> member.status().storageVersion().equals("3.6.0"));
         assertRefused(ErrorCode.DOWNGRADE_IN_PROGRESS, member.downgrade(DowngradeAction.VALIDATE, "3.5"));
         get(member.downgrade(DowngradeAction.CANCEL, ""));
         assertThat(member.downgradeTarget()).isEmpty();
