@@ -12,6 +12,9 @@ import org.kvorum.raft.tracker.ProgressState;
 
 /** A member that leads. It is created for one term, with the state that only a leader has. */
 final class Leader extends Role {
+    /** If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes no proposals during a transfer. */
+    private static final int RESTS = 3;
+
     private final Replicator replicator;
     private final ReadQueue reads;
 
@@ -22,6 +25,9 @@ final class Leader extends Role {
 
     /** The voters that this leader has asked to take over because it cannot go on. They may be unable, too, so the others are asked first. */
     private final Set<Long> askedToSucceed = new HashSet<>();
+
+    /** The election timeouts that have passed since the last of them was asked. */
+    private int rests;
 
     /** No new membership change is accepted before this index is applied. */
     private long pendingConfIndex;
@@ -75,6 +81,10 @@ final class Leader extends Role {
     @Override
     void tick() {
         if (consensus.timers().quorumTick()) {
+            if (RESTS < ++rests) {
+                askedToSucceed.clear();
+                rests = 0;
+            }
             long successor = isLogStuck() || consensus.declinesLeadership() ? successor() : 0;
             boolean deposed = consensus.config().elections().checkQuorum() && !checkQuorum();
             if (deposed || isLeaving()) {
@@ -148,9 +158,7 @@ final class Leader extends Role {
         }
         if (best != 0) {
             askedToSucceed.add(best);
-        } else if (!askedToSucceed.isEmpty()) {
-            askedToSucceed.clear();
-            return successor();
+            rests = 0;
         }
         return best;
     }
