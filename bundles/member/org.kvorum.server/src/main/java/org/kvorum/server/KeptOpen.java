@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
@@ -36,7 +36,7 @@ final class KeptOpen implements Environment {
     /** Runs after the resources are closed, while the locks are still held. */
     private volatile AutoCloseable undo = () -> {};
 
-    private volatile BiConsumer<String, EventLoop> loopListener = (name, loop) -> {};
+    private volatile BiFunction<String, EventLoop, EventLoop> loopWrapper = (name, loop) -> loop;
 
     KeptOpen(Environment environment) {
         this.environment = environment;
@@ -78,9 +78,9 @@ final class KeptOpen implements Environment {
         undo = task;
     }
 
-    /** Passes each loop that is created from now on to the listener, with its name. */
-    void onNewLoop(BiConsumer<String, EventLoop> listener) {
-        loopListener = listener;
+    /** Passes each loop that is created from now on through the function, with its name. */
+    void wrapNewLoops(BiFunction<String, EventLoop, EventLoop> wrapper) {
+        loopWrapper = wrapper;
     }
 
     @Override
@@ -115,10 +115,7 @@ final class KeptOpen implements Environment {
 
     @Override
     public EventLoop newEventLoop(String name, Consumer<Throwable> failure) {
-        var loop = environment.newEventLoop(name, failure);
-        keep(loop);
-        loopListener.accept(name, loop);
-        return loop;
+        return keep(loopWrapper.apply(name, environment.newEventLoop(name, failure)));
     }
 
     private final class LockKeepingDisk implements Disk {

@@ -170,7 +170,7 @@ final class MemberAssembly {
         this.failure = failure;
         this.options = options;
         this.watchdog = new Watchdog(environment.newEventLoop("kvorum-watchdog", this::fail), options.stallTimeout());
-        kept.onNewLoop(watchdog::watch);
+        kept.wrapNewLoops(watchdog::watch);
         var listener = kept.keep(listen());
         this.loops = Loops.of(environment, listener, this::fail);
         this.leaseClock = new LeaseClock(ticker);

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.MemberFault;
 import org.slf4j.Logger;
@@ -38,6 +40,7 @@ final class Watchdog {
     /** By name, so that the order is the same in every simulation. */
     private final Map<String, Watched> watched = new ConcurrentSkipListMap<>();
 
+    private final AtomicInteger loops = new AtomicInteger();
     private final AtomicReference<@Nullable MemberFault> damage = new AtomicReference<>();
     private volatile @Nullable MemberFault stall;
     private volatile boolean stopped;
@@ -71,12 +74,35 @@ final class Watchdog {
         this.patience = patience;
     }
 
-    /** Watches a loop whose tasks may take long. */
-    void watch(String name, EventLoop other) {
-        watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, LONG_TASK));
+    /** Watches a loop whose tasks may take long, until the returned loop is closed. Several loops may have the same name. */
+    EventLoop watch(String name, EventLoop other) {
+        var key = name + " " + loops.incrementAndGet();
+        watched.put(key, new Watched("the thread " + name, other, () -> {}, 1, LONG_TASK));
+        return new EventLoop() {
+            @Override
+            public boolean inLoop() {
+                return other.inLoop();
+            }
+
+            @Override
+            public void execute(Runnable task) {
+                other.execute(task);
+            }
+
+            @Override
+            public Cancellable schedule(Duration delay, Runnable task) {
+                return other.schedule(delay, task);
+            }
+
+            @Override
+            public void close() {
+                watched.remove(key);
+                other.close();
+            }
+        };
     }
 
-    /** Watches a loop that requests wait for. Replaces an earlier call with this name. */
+    /** Watches a loop that requests wait for, and that runs as long as the member. */
     void watchClosely(String name, EventLoop other) {
         watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, patience));
     }

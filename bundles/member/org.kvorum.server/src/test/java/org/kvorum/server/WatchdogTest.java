@@ -32,7 +32,8 @@ final class WatchdogTest {
     @Test
     void aLongTaskIsNoStallButAnEndlessOneIs() {
         var background = loop();
-        watchdog.watch("background", background);
+        var unused = watchdog.watch("background", background);
+        // Behind the back of the watchdog, so that it runs no more tasks.
         background.close();
 
         run(590);
@@ -40,6 +41,16 @@ final class WatchdogTest {
         run(20);
         assertThat(watchdog.fault())
                 .contains(new MemberFault(false, "the thread background has not responded for 600 s"));
+    }
+
+    /** A start uses a loop for a short time, to ask the other members. */
+    @Test
+    void aLoopThatItsOwnerHasClosedIsNoStall() {
+        watchdog.watch("names", loop()).close();
+
+        run(700);
+        assertThat(watchdog.fault()).isEmpty();
+        assertThat(unfit).isEmpty();
     }
 
     @Test

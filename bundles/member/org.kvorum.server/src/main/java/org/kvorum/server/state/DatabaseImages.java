@@ -44,9 +44,10 @@ public final class DatabaseImages {
             var confState = membership.confState();
             var legacyStore = membership.legacyStore();
             var view = backend.view();
-            var at = ConsistentIndex.of(view);
             loops.blocking().execute(() -> {
                 try {
+                    // Not on the apply loop, where damage in the store would stop the member.
+                    var at = ConsistentIndex.of(view);
                     taken.complete(new Image(
                             at, confState, legacyStore, new OwningImage(format.image(view, Bucket.all()), view)));
                 } catch (RuntimeException e) {
