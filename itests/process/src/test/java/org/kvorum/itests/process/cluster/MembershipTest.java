@@ -188,13 +188,13 @@ class MembershipTest {
         assertThat(added.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
         assertThat(String.join("\n", added.process().log()))
                 .containsAnyOf("could not retrieve cluster information", "member count is unequal");
-        added.wipe();
+        assertThat(right.dataDirectory()).doesNotExist();
         var elsewhere = right.initialCluster().replace(cluster.member(0).unit().peerUrl(), "http://127.0.0.1:9");
         added.setUnit(right.withInitialCluster(elsewhere, true));
         added.spawn();
         assertThat(added.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
         assertThat(String.join("\n", added.process().log())).contains("error validating peerURLs");
-        added.wipe();
+        assertThat(right.dataDirectory()).doesNotExist();
         added.setUnit(right);
         added.start();
         removeSoon(added);
