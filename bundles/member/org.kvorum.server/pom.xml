@@ -15,6 +15,11 @@
   <name>org.kvorum.server</name>
   <description>The member: its loop, apply chain and reads</description>
 
+  <properties>
+    <!-- Many tests wait for elections, and most other modules wait for this one. -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>

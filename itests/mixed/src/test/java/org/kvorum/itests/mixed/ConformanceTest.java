@@ -11,14 +11,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The same commands get the same answers from etcd and from Kvorum: each group of {@code itests/conformance}. */
 @WithEtcd
+@Execution(ExecutionMode.SAME_THREAD)
 class ConformanceTest {
+    /** The groups mostly wait, so several run at once. */
+    private static final ExecutorService RUNS = Executors.newFixedThreadPool(4);
+
+    @AfterAll
+    static void endRuns() throws InterruptedException {
+        RUNS.shutdown();
+        assertThat(RUNS.awaitTermination(10, TimeUnit.MINUTES)).isTrue();
+    }
+
     @BeforeAll
     static void needsPython() {
         assumeTrue(
@@ -27,18 +45,19 @@ class ConformanceTest {
                 "needs python3");
     }
 
-    static List<String> groups() throws Exception {
+    static List<Named<Future<String>>> groups() throws Exception {
         return compare("--list")
                 .lines()
                 .filter(line -> !line.startsWith("except "))
                 .map(line -> line.substring(0, line.indexOf(':')))
+                .map(group -> Named.of(group, RUNS.submit(() -> compare("--attempts", "4", group))))
                 .toList();
     }
 
     @ParameterizedTest
     @MethodSource("groups")
-    void answersAreEqual(String group) throws Exception {
-        assertThat(compare("--attempts", "4", group)).endsWith("equal\n");
+    void answersAreEqual(Future<String> group) throws Exception {
+        assertThat(group.get()).endsWith("equal\n");
     }
 
     private static String compare(String... arguments) throws IOException, InterruptedException {
