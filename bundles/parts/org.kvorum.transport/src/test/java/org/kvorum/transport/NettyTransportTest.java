@@ -270,8 +270,9 @@ final class NettyTransportTest {
             } finally {
                 toA.letGo();
             }
+            // B may be back earlier, by a connection that A has opened.
+            Await.until("B has connected again", () -> before < toA.accepted.get());
             Await.until("B is back", () -> b.transport.activeSinceNanos(a.id).isPresent());
-            assertThat(toA.accepted.get()).isGreaterThan(before);
             a.reach(b);
         }
     }
