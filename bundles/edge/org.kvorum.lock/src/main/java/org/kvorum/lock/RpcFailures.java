@@ -2,6 +2,7 @@
 package org.kvorum.lock;
 
 import java.util.concurrent.CompletionException;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.WireFormatException;
@@ -11,22 +12,19 @@ import org.kvorum.bytes.WireFormatException;
  * Unknown here, too.
  */
 final class RpcFailures {
-    private static final int CANCELED = 1;
-    private static final int UNKNOWN = 2;
-    private static final int INTERNAL = 13;
 
     private RpcFailures() {}
 
     static RpcException unknown(String text) {
-        return new RpcException(UNKNOWN, text);
+        return new RpcException(StatusCode.UNKNOWN, text);
     }
 
     static RpcException canceled() {
-        return new RpcException(CANCELED, "context canceled");
+        return new RpcException(StatusCode.CANCELED, "context canceled");
     }
 
     static RpcException malformed(WireFormatException cause) {
-        return new RpcException(INTERNAL, "grpc: error unmarshalling request: " + cause.getMessage());
+        return new RpcException(StatusCode.INTERNAL, "grpc: error unmarshalling request: " + cause.getMessage());
     }
 
     static RpcException of(Throwable failure) {

@@ -61,7 +61,7 @@ final class Call implements RpcContext, UnaryReply, ResponseStream {
 
     /** Returns code and text of a call that failed. */
     String failure() {
-        return error == null ? "none" : error.code() + " " + error.text();
+        return error == null ? "none" : error.code().number() + " " + error.text();
     }
 
     void cancel() {

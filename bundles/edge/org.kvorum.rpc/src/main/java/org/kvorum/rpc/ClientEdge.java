@@ -12,13 +12,13 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.ClientEdgeFactory;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.rpc.audit.AuditLog;
 import org.kvorum.rpc.audit.AuditPolicy;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.call.Mounts;
@@ -152,7 +152,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     public void close() {
         localChannel.close();
         gate.close();
-        methods.abortStreams(Errors.of(ErrorCode.STOPPED));
+        methods.abortStreams(RpcException.of(ErrorCode.STOPPED));
         // The answers that are being sent have some time to arrive.
         ports.close();
         longAnswers.close();

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.CallHandler;
@@ -160,7 +161,7 @@ final class LocalCalls extends HandlerRegistry {
         @Override
         public synchronized void answer(Bytes message) {
             send(message);
-            end(0, "");
+            end(StatusCode.OK, "");
         }
 
         @Override
@@ -174,10 +175,10 @@ final class LocalCalls extends HandlerRegistry {
         }
 
         @Override
-        public synchronized void end(int code, String text) {
+        public synchronized void end(StatusCode code, String text) {
             if (!ended) {
                 ended = true;
-                var status = Status.fromCodeValue(code);
+                var status = Status.fromCodeValue(code.number());
                 call.close(text.isEmpty() ? status : status.withDescription(text), new Metadata());
             }
         }

@@ -6,10 +6,10 @@ import java.util.List;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.rpc.ClientEdgeFactory;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.web.WebPages;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.Mounts;
 import org.kvorum.rpc.call.OpenGate;
@@ -61,7 +61,7 @@ final class ServiceEdge implements ClientEdgeFactory.Edge {
 
     @Override
     public void close() {
-        methods.abortStreams(Errors.of(ErrorCode.STOPPED));
+        methods.abortStreams(RpcException.of(ErrorCode.STOPPED));
         ports.close();
         longAnswers.close();
     }

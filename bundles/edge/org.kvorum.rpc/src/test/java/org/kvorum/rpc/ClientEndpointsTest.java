@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.rpc.RpcException;
@@ -111,7 +112,8 @@ final class ClientEndpointsTest {
             return List.of(new RpcMethod.Unary(
                     "Lock",
                     Access.EVERYBODY,
-                    (context, request, reply) -> reply.fail(new RpcException(2, "mutex: session is expired"))));
+                    (context, request, reply) ->
+                            reply.fail(new RpcException(StatusCode.UNKNOWN, "mutex: session is expired"))));
         }
     }
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -502,7 +503,8 @@ final class HttpEdgeTest {
                 return java.util.List.of(new RpcMethod.Unary(
                         "Lock",
                         Access.EVERYBODY,
-                        (context, request, reply) -> reply.fail(new RpcException(2, "mutex: session is expired"))));
+                        (context, request, reply) ->
+                                reply.fail(new RpcException(StatusCode.UNKNOWN, "mutex: session is expired"))));
             }
         };
         assertThat(post("/v3/lock/lock", "{}").statusCode()).isEqualTo(501);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.rpc.ResponseStream;
@@ -126,7 +127,7 @@ final class Calls {
             return type == void.class ? null : Array.get(Array.newInstance(type, 1), 0);
         }
         if (type == MemberStatus.class) {
-            throw new RpcException(14, "the request has reached the member");
+            throw new RpcException(StatusCode.UNAVAILABLE, "the request has reached the member");
         }
         return type.isInterface() && !type.isSealed() ? recorder(type) : null;
     }

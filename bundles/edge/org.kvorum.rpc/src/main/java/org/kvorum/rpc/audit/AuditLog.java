@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
@@ -26,8 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
     private static final int WAITING_MAX = 10_000;
-    private static final int PERMISSION_DENIED = 7;
-    private static final int UNAUTHENTICATED = 16;
 
     private final AuditPolicy policy;
     private final AuditFile file;
@@ -93,7 +92,7 @@ public final class AuditLog implements AutoCloseable {
         if (revision != 0) {
             line.append(",\"revision\":").append(revision);
         }
-        line.append(",\"code\":").append(error == null ? 0 : error.code());
+        line.append(",\"code\":").append(error == null ? 0 : error.code().number());
         if (error != null) {
             line.append(",\"error\":").append(JsonString.quote(error.text()));
         }
@@ -105,8 +104,8 @@ public final class AuditLog implements AutoCloseable {
 
     private static boolean isRefusal(@Nullable RpcException error) {
         return error != null
-                && (error.code() == PERMISSION_DENIED
-                        || error.code() == UNAUTHENTICATED
+                && (error.code() == StatusCode.PERMISSION_DENIED
+                        || error.code() == StatusCode.UNAUTHENTICATED
                         || error.text().equals(ErrorCode.AUTH_FAILED.text())
                         || error.text().equals(ErrorCode.USER_EMPTY.text()));
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 
@@ -89,7 +90,7 @@ public final class LongAnswers implements AutoCloseable {
         if (message.length() > Integer.MAX_VALUE) {
             message.release();
             outlet.fail(new RpcException(
-                    Errors.RESOURCE_EXHAUSTED,
+                    StatusCode.RESOURCE_EXHAUSTED,
                     "trying to send message larger than max (" + message.length() + " vs. " + Integer.MAX_VALUE
                             + "): read the keys in parts, with a limit"));
             return;
@@ -130,7 +131,7 @@ public final class LongAnswers implements AutoCloseable {
                 free.release(needed);
             }
         } catch (InterruptedException e) {
-            begun.completeExceptionally(Errors.of(ErrorCode.STOPPED));
+            begun.completeExceptionally(RpcException.of(ErrorCode.STOPPED));
         }
     }
 
@@ -146,7 +147,7 @@ public final class LongAnswers implements AutoCloseable {
 
     private static RpcException noMemory() {
         return new RpcException(
-                Errors.RESOURCE_EXHAUSTED,
+                StatusCode.RESOURCE_EXHAUSTED,
                 "etcdserver: too many large answers are being read: read fewer at once, or in parts, with a limit");
     }
 

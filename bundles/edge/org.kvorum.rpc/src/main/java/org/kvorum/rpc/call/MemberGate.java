@@ -15,6 +15,7 @@ import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -121,7 +122,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
                 method.handler().handle(context, request, counted);
             }
         } catch (RuntimeException e) {
-            answer.fail(Errors.of(e));
+            answer.fail(RpcException.of(e));
         }
     }
 
@@ -160,7 +161,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
                     case USERS -> auth.checkUser(context.caller());
                     case ROOT -> auth.checkRoot(context.caller());
                 };
-        return refusal == null ? null : Errors.of(refusal);
+        return refusal == null ? null : RpcException.of(refusal);
     }
 
     @Override
@@ -238,7 +239,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
             var refusal = watched == null || !member.auth().isEnabled()
                     ? null
                     : member.auth().checkRead(context.caller(), watched);
-            ended(method, context, request, refusal == null ? null : Errors.of(refusal), Bytes.EMPTY, 0);
+            ended(method, context, request, refusal == null ? null : RpcException.of(refusal), Bytes.EMPTY, 0);
         }
     }
 
@@ -267,10 +268,10 @@ public final class MemberGate implements CallGate, AutoCloseable {
     private @Nullable RpcException early(String method, Bytes request) {
         if (!joined.isDone()) {
             // Other calls get here only because the gate is closed.
-            return method.equals(STATUS) ? null : Errors.of(ErrorCode.STOPPED);
+            return method.equals(STATUS) ? null : RpcException.of(ErrorCode.STOPPED);
         }
         if (member.status().learner()) {
-            return servedByLearners(method, request) ? null : Errors.of(ErrorCode.LEARNER_UNSUPPORTED);
+            return servedByLearners(method, request) ? null : RpcException.of(ErrorCode.LEARNER_UNSUPPORTED);
         }
         joinedAsVoter = true;
         return null;
@@ -289,7 +290,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
         String version = given.isPresent() && !given.get().isEmpty() ? given.get() : "unknown";
         // Bytes that are not valid text are decoded to the replacement character.
         if (version.indexOf('\uFFFD') >= 0) {
-            return new RpcException(Errors.INVALID_ARGUMENT, "etcdserver: invalid client api version");
+            return new RpcException(StatusCode.INVALID_ARGUMENT, "etcdserver: invalid client api version");
         }
         var counter = counters.get(version);
         if (counter == null) {
@@ -297,7 +298,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
             counter = counters.computeIfAbsent(shown ? version : OTHER_VERSIONS, label -> requests.with(label, type));
         }
         counter.increment();
-        return wantsLeader(context) && member.leader() == 0 ? Errors.of(ErrorCode.NO_LEADER) : null;
+        return wantsLeader(context) && member.leader() == 0 ? RpcException.of(ErrorCode.NO_LEADER) : null;
     }
 
     private static boolean wantsLeader(RpcContext context) {
@@ -311,7 +312,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
             leaderlessChecks = 0;
             for (var stream : leaderStreams) {
                 // the stream removes itself from the set
-                stream.abort(Errors.of(ErrorCode.NO_LEADER));
+                stream.abort(RpcException.of(ErrorCode.NO_LEADER));
             }
         }
         monitor[0] = loop.schedule(electionTimeout, this::watchLeader);

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.call;
 
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
@@ -13,7 +17,7 @@ public final class MethodMetrics {
     private final CounterSeries sent;
     private final CounterSeries receivedBytes;
     private final CounterSeries sentBytes;
-    private final CounterSeries[] handled = new CounterSeries[Errors.codes()];
+    private final Map<StatusCode, CounterSeries> handled = new EnumMap<>(StatusCode.class);
     private final @Nullable HistogramSeries durations;
     private final Metrics.Counter streamFailures;
     private final String method;
@@ -62,8 +66,8 @@ public final class MethodMetrics {
                 "grpc_method",
                 "grpc_service",
                 "grpc_type");
-        for (int code = 0; code < handled.length; code++) {
-            handled[code] = outcomes.with(Errors.codeName(code), method, service, type);
+        for (var code : StatusCode.values()) {
+            handled.put(code, outcomes.with(code.label(), method, service, type));
         }
         receivedBytes = metrics.counter(
                         "etcd_network_client_grpc_received_bytes_total",
@@ -108,7 +112,7 @@ public final class MethodMetrics {
     }
 
     /** Called when a call has ended. */
-    public void handled(int code) {
-        handled[code >= 0 && code < handled.length ? code : Errors.UNKNOWN].increment();
+    public void handled(StatusCode code) {
+        Objects.requireNonNull(handled.get(code)).increment();
     }
 }

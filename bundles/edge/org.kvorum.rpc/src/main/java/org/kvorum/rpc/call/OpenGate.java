@@ -21,7 +21,7 @@ public final class OpenGate implements CallGate {
         try {
             method.handler().handle(context, request, reply);
         } catch (RuntimeException e) {
-            reply.fail(Errors.of(e));
+            reply.fail(RpcException.of(e));
         }
     }
 

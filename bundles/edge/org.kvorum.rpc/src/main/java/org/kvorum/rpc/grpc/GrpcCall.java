@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.Exchange;
@@ -90,6 +90,6 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
     }
 
     static RpcException noRequest() {
-        return new RpcException(Errors.INTERNAL, "grpc: no request came before the end of the stream");
+        return new RpcException(StatusCode.INTERNAL, "grpc: no request came before the end of the stream");
     }
 }

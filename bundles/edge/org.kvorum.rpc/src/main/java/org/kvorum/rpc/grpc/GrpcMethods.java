@@ -4,11 +4,11 @@ package org.kvorum.rpc.grpc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.StreamHandler;
 import org.kvorum.rpc.call.CallGate;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Mounts;
@@ -96,7 +96,7 @@ public final class GrpcMethods implements CallHandler {
         int slash = name.lastIndexOf('/');
         var service = slash < 0 ? "" : name.substring(0, slash);
         call.end(
-                Errors.UNIMPLEMENTED,
+                StatusCode.UNIMPLEMENTED,
                 mounts.hasService(service)
                         ? "unknown method " + name.substring(slash + 1) + " for service " + service
                         : "unknown service " + service);

@@ -2,6 +2,7 @@
 package org.kvorum.rpc.grpc;
 
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -9,7 +10,6 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.StreamHandler;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
@@ -38,7 +38,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         this.startNanos = methods.nanos();
     }
 
-    private void handled(int code) {
+    private void handled(StatusCode code) {
         mounted.metrics().handled(code);
         mounted.metrics().took(methods.nanos() - startNanos);
     }
@@ -75,7 +75,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
                 }
             }
         } catch (RuntimeException e) {
-            refusal = Errors.of(e);
+            refusal = RpcException.of(e);
         }
         if (refusal != null) {
             fail(refusal);
@@ -89,7 +89,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         var message = received.message();
         mounted.metrics().received(message.length());
         var refusal = requested && takesOne()
-                ? new RpcException(Errors.INTERNAL, "grpc: more than one request came")
+                ? new RpcException(StatusCode.INTERNAL, "grpc: more than one request came")
                 : received.refusal();
         if (refusal != null) {
             mounted.metrics().receiveFailed();
@@ -137,7 +137,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         synchronized (sending) {
             if (!closed) {
                 closed = true;
-                handled(Errors.CANCELED);
+                handled(StatusCode.CANCELED);
             }
         }
         over();
@@ -187,8 +187,8 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         synchronized (sending) {
             if (!closed) {
                 closed = true;
-                call.end(Errors.OK, "");
-                handled(Errors.OK);
+                call.end(StatusCode.OK, "");
+                handled(StatusCode.OK);
             }
         }
     }

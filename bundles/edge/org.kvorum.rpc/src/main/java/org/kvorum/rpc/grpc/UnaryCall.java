@@ -4,12 +4,12 @@ package org.kvorum.rpc.grpc;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
@@ -52,7 +52,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
         mounted.metrics().received(received.message().length());
         var refusal = request == null
                 ? received.refusal()
-                : new RpcException(Errors.INTERNAL, "grpc: more than one request came");
+                : new RpcException(StatusCode.INTERNAL, "grpc: more than one request came");
         if (refusal != null && !refused) {
             refused = true;
             fail(refusal);
@@ -124,7 +124,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
         try {
             whole = response.gather();
         } catch (RuntimeException e) {
-            fail(Errors.of(e));
+            fail(RpcException.of(e));
             return;
         }
         send(whole);
@@ -161,13 +161,13 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
         RpcException error = null;
         try {
             if (new PacedMessage(response, call, waiting).send()) {
-                call.end(Errors.OK, "");
+                call.end(StatusCode.OK, "");
                 mounted.metrics().sent(length);
             } else {
-                error = new RpcException(Errors.CANCELED, "context canceled");
+                error = new RpcException(StatusCode.CANCELED, "context canceled");
             }
         } catch (IOException | RuntimeException e) {
-            error = Errors.of(e);
+            error = RpcException.of(e);
             call.end(error.code(), error.text());
         }
         ended(error, Bytes.EMPTY, length);
@@ -182,7 +182,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
     }
 
     private void ended(@Nullable RpcException error, Bytes response, int responseBytes) {
-        mounted.metrics().handled(error == null ? Errors.OK : error.code());
+        mounted.metrics().handled(error == null ? StatusCode.OK : error.code());
         long nanos = methods.nanos() - startNanos;
         mounted.metrics().took(nanos);
         methods.gate().ended(mounted, this, request, error, response, nanos);

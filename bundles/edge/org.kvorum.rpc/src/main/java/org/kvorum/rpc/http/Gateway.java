@@ -4,11 +4,11 @@ package org.kvorum.rpc.http;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.function.Consumer;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Mounts;
@@ -41,15 +41,15 @@ final class Gateway {
     HttpBody open(HttpExchange exchange, String path) {
         var descriptor = routes.find(path);
         if (descriptor == null) {
-            return refuse(exchange, new RpcException(Errors.NOT_FOUND, "Not Found"));
+            return refuse(exchange, new RpcException(StatusCode.NOT_FOUND, "Not Found"));
         }
         if (!exchange.method().equals("POST")) {
-            return refuse(exchange, new RpcException(Errors.UNIMPLEMENTED, "Method Not Allowed"));
+            return refuse(exchange, new RpcException(StatusCode.UNIMPLEMENTED, "Method Not Allowed"));
         }
         var service = descriptor.getService().getFullName();
         var mounted = mounts.find(service + "/" + descriptor.getName());
         if (mounted == null) {
-            return refuse(exchange, new RpcException(Errors.UNIMPLEMENTED, "unknown service " + service));
+            return refuse(exchange, new RpcException(StatusCode.UNIMPLEMENTED, "unknown service " + service));
         }
         GatewayContext context;
         try {
@@ -68,17 +68,17 @@ final class Gateway {
 
     static RpcException tooLarge(int bytes, int bytesMax) {
         return new RpcException(
-                Errors.RESOURCE_EXHAUSTED,
+                StatusCode.RESOURCE_EXHAUSTED,
                 "grpc: received message larger than max (" + bytes + " vs. " + bytesMax + ")");
     }
 
     static void answer(HttpExchange exchange, RpcException error, boolean stream) {
-        if (error.code() == Errors.UNAUTHENTICATED) {
+        if (error.code() == StatusCode.UNAUTHENTICATED) {
             exchange.header("WWW-Authenticate", error.text());
         }
         var status = JsonStatus.of(error.code(), error.text());
         exchange.answer(
-                httpStatus(error.code()),
+                error.code().httpStatus(),
                 "application/json",
                 Bytes.utf8(stream ? "{\"error\":" + status + "}\n" : status));
     }
@@ -111,18 +111,18 @@ final class Gateway {
                 }
             } catch (InvalidProtocolBufferException e) {
                 reply.fail(new RpcException(
-                        Errors.INVALID_ARGUMENT,
+                        StatusCode.INVALID_ARGUMENT,
                         "the body is no " + descriptor.getInputType().getName() + " in JSON: " + reason(e)));
             } catch (RuntimeException e) {
-                reply.fail(Errors.of(e));
+                reply.fail(RpcException.of(e));
             }
         };
         var body = new WholeBody(
                 bodyBytesMax,
                 whenComplete,
-                refusal -> reply.fail(new RpcException(Errors.RESOURCE_EXHAUSTED, refusal)));
+                refusal -> reply.fail(new RpcException(StatusCode.RESOURCE_EXHAUSTED, refusal)));
         context.startDeadline(
-                () -> reply.fail(new RpcException(Errors.DEADLINE_EXCEEDED, "context deadline exceeded")));
+                () -> reply.fail(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded")));
         return new HttpBody() {
             @Override
             public void part(Bytes bytes) {
@@ -168,21 +168,5 @@ final class Gateway {
     private static HttpBody refuse(HttpExchange exchange, RpcException error) {
         answer(exchange, error, false);
         return HttpBody.IGNORED;
-    }
-
-    private static int httpStatus(int code) {
-        return switch (code) {
-            case Errors.CANCELED -> 499;
-            case Errors.INVALID_ARGUMENT, Errors.FAILED_PRECONDITION, Errors.OUT_OF_RANGE -> 400;
-            case Errors.DEADLINE_EXCEEDED -> 504;
-            case Errors.NOT_FOUND -> 404;
-            case 6, 10 -> 409;
-            case Errors.PERMISSION_DENIED -> 403;
-            case Errors.RESOURCE_EXHAUSTED -> 429;
-            case Errors.UNIMPLEMENTED -> 501;
-            case Errors.UNAVAILABLE -> 503;
-            case Errors.UNAUTHENTICATED -> 401;
-            default -> 500;
-        };
     }
 }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.rpc.call.CallGate;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.sockets.AddressText;
 
 /** The context of an HTTP call: the headers are its metadata, and the end of the connection cancels it. */
@@ -155,10 +155,10 @@ final class GatewayContext implements RpcContext {
                 case 'm' -> Duration.ofMillis(amount);
                 case 'u' -> Duration.ofNanos(Math.multiplyExact(amount, 1_000L));
                 case 'n' -> Duration.ofNanos(amount);
-                default -> throw new RpcException(Errors.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
+                default -> throw new RpcException(StatusCode.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
             };
         } catch (NumberFormatException | ArithmeticException e) {
-            throw new RpcException(Errors.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
+            throw new RpcException(StatusCode.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
         }
     }
 }

@@ -6,12 +6,12 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
@@ -60,7 +60,7 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
         if (answered.compareAndSet(false, true)) {
             context.ended();
             mounted.metrics().sent(response.length());
-            mounted.metrics().handled(Errors.OK);
+            mounted.metrics().handled(StatusCode.OK);
             gate.ended(mounted, context, request, null, response, 0);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
             exchange.answer(200, "application/json", Bytes.utf8(messages.decode(descriptor.getOutputType(), response)));
@@ -102,11 +102,11 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
             body.flush();
             exchange.end();
             mounted.metrics().sent((int) response.length());
-            mounted.metrics().handled(Errors.OK);
+            mounted.metrics().handled(StatusCode.OK);
             gate.ended(mounted, context, request, null, Bytes.EMPTY, 0);
         } catch (IOException | RuntimeException e) {
             exchange.abort();
-            mounted.metrics().handled(Errors.of(e).code());
+            mounted.metrics().handled(RpcException.of(e).code());
         }
     }
 

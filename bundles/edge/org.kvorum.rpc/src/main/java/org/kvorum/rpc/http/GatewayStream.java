@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -14,7 +15,6 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
 import org.kvorum.rpc.call.ClientMemory;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.call.MountedMethod;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
@@ -62,7 +62,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
 
     void open() {
         mounted.metrics().started();
-        context.startDeadline(() -> abort(new RpcException(Errors.DEADLINE_EXCEEDED, "context deadline exceeded")));
+        context.startDeadline(() -> abort(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded")));
         var turn = gate.turn(mounted, context);
         if (turn == null) {
             openNow();
@@ -106,7 +106,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
                 opened.cancelled();
             }
         } catch (RuntimeException e) {
-            fail(Errors.of(e));
+            fail(RpcException.of(e));
         }
     }
 
@@ -152,7 +152,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         objects.clear();
         early.clear();
         earlyChars = 0;
-        abort(new RpcException(Errors.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
+        abort(new RpcException(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
     }
 
     @Override
@@ -160,7 +160,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         synchronized (sending) {
             if (!closed) {
                 closed = true;
-                mounted.metrics().handled(Errors.CANCELED);
+                mounted.metrics().handled(StatusCode.CANCELED);
             }
         }
         over();
@@ -202,7 +202,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
                 return;
             }
             closed = true;
-            mounted.metrics().handled(Errors.OK);
+            mounted.metrics().handled(StatusCode.OK);
             if (begun) {
                 exchange.end();
             } else {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http;
 
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.text.JsonString;
 
 /** Creates the JSON text of errors. */
@@ -8,7 +9,7 @@ final class JsonStatus {
     private JsonStatus() {}
 
     /** Returns {@code google.rpc.Status} without details. */
-    static String of(int code, String message) {
-        return "{\"code\":" + code + ",\"message\":" + JsonString.quote(message) + "}";
+    static String of(StatusCode code, String message) {
+        return "{\"code\":" + code.number() + ",\"message\":" + JsonString.quote(message) + "}";
     }
 }

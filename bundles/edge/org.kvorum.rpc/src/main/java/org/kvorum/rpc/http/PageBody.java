@@ -4,11 +4,11 @@ package org.kvorum.rpc.http;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class PageBody {
                     .thenAccept(response -> answer(request.exchange(), response))
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
-                            fail(request.exchange(), Errors.unwrap(failure));
+                            fail(request.exchange(), RpcException.unwrap(failure));
                         }
                     });
         } catch (RuntimeException failure) {

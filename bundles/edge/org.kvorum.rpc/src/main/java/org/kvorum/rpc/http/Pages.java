@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.text.JsonString;
 
 /** Serves the read-only pages: version, metrics and variables. */
@@ -85,7 +85,7 @@ final class Pages {
                     scrapesInFlight.decrementAndGet();
                     if (failure != null) {
                         scrapes.add(1, "500");
-                        exchange.text(500, Errors.of(failure).text() + "\n");
+                        exchange.text(500, RpcException.of(failure).text() + "\n");
                     } else {
                         scrapes.add(1, "200");
                         if (gzip) {

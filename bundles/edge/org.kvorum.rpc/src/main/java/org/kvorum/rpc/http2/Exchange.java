@@ -3,6 +3,7 @@ package org.kvorum.rpc.http2;
 
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 
 /** The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is ignored. Thread-safe; never blocks. */
@@ -51,5 +52,5 @@ public interface Exchange {
      * @param code the status code of gRPC
      * @param text the description of an error, otherwise empty
      */
-    void end(int code, String text);
+    void end(StatusCode code, String text);
 }

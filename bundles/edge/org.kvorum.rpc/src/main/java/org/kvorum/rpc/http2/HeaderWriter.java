@@ -2,6 +2,7 @@
 package org.kvorum.rpc.http2;
 
 import java.nio.charset.StandardCharsets;
+import org.kvorum.api.kv.StatusCode;
 
 /**
  * Writes the headers and trailers of responses (HPACK, RFC 7541). One object for each connection; the frames must be sent in the order in which they are written.
@@ -59,13 +60,13 @@ final class HeaderWriter {
      *
      * @param withHeaders whether no headers were sent before
      */
-    void trailers(FrameOutput out, int stream, int code, String text, boolean withHeaders) {
+    void trailers(FrameOutput out, int stream, StatusCode code, String text, boolean withHeaders) {
         int start = begin(out);
         if (withHeaders) {
             type(out);
         }
-        if (code != 0 || !tableUsable) {
-            literal(out, STATUS, ascii(Integer.toString(code)));
+        if (code != StatusCode.OK || !tableUsable) {
+            literal(out, STATUS, ascii(Integer.toString(code.number())));
         } else if (okIndex == 0) {
             out.u8(0x40);
             string(out, STATUS);

@@ -19,8 +19,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.rpc.call.ClientMemory;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.sockets.ConnectionFailures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -562,7 +562,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             Frames.reset(buffers.output, stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
-        responseHeads.trailers(buffers.output, stream, Errors.RESOURCE_EXHAUSTED, ClientMemory.USED_UP, true);
+        responseHeads.trailers(buffers.output, stream, StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP, true);
         if (!ends) {
             Frames.reset(buffers.output, stream, Http2Error.NONE);
         }
@@ -570,7 +570,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private static void refuseEncoding(Http2Stream call) {
         call.end(
-                Errors.UNIMPLEMENTED,
+                StatusCode.UNIMPLEMENTED,
                 "grpc: Decompressor is not installed for grpc-encoding \"" + call.head.unknownEncoding() + "\"");
     }
 
@@ -853,7 +853,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             Frames.reset(buffers.output, call.id, Http2Error.CANCEL);
         } else {
             responseHeads.trailers(
-                    buffers.output, call.id, Errors.DEADLINE_EXCEEDED, "context deadline exceeded", !call.headersSent);
+                    buffers.output,
+                    call.id,
+                    StatusCode.DEADLINE_EXCEEDED,
+                    "context deadline exceeded",
+                    !call.headersSent);
             Frames.reset(buffers.output, call.id, Http2Error.NONE);
         }
         call.cancel();

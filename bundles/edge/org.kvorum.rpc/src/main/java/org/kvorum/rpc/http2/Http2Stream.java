@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
-import org.kvorum.rpc.call.Errors;
 
 /** A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the event loop of the connection. */
 final class Http2Stream implements Exchange, WebExchange {
@@ -168,7 +168,7 @@ final class Http2Stream implements Exchange, WebExchange {
     }
 
     @Override
-    public void end(int code, String text) {
+    public void end(StatusCode code, String text) {
         submit(Output.end(this, code, text));
     }
 
@@ -189,7 +189,7 @@ final class Http2Stream implements Exchange, WebExchange {
 
     @Override
     public void end() {
-        end(0, "");
+        end(StatusCode.OK, "");
     }
 
     @Override
@@ -249,7 +249,7 @@ final class Http2Stream implements Exchange, WebExchange {
             held = null;
             messages.refuse();
             if (events != null) {
-                events.onMessage(Request.refused(Errors.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
+                events.onMessage(Request.refused(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
             }
         }
         return true;

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.Errors;
 
 /** Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of grpc-go. */
 final class MessageReader {
@@ -57,7 +57,7 @@ final class MessageReader {
                 if (length < 0 || length > bytesMax) {
                     refused = true;
                     return Request.refused(
-                            Errors.RESOURCE_EXHAUSTED,
+                            StatusCode.RESOURCE_EXHAUSTED,
                             "grpc: received message larger than max (" + Integer.toUnsignedString(length) + " vs. "
                                     + bytesMax + ")");
                 }
@@ -118,7 +118,7 @@ final class MessageReader {
         }
         var request = gzip
                 ? decompress(bytes)
-                : Request.refused(Errors.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
+                : Request.refused(StatusCode.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
         refused = request.refusal() != null;
         return request;
     }
@@ -130,10 +130,10 @@ final class MessageReader {
             return in.read() < 0
                     ? Request.of(Bytes.wrap(content))
                     : Request.refused(
-                            Errors.RESOURCE_EXHAUSTED,
+                            StatusCode.RESOURCE_EXHAUSTED,
                             "grpc: received message after decompression larger than max " + bytesMax);
         } catch (IOException e) {
-            return Request.refused(Errors.INTERNAL, "grpc: failed to read decompressed data: " + e.getMessage());
+            return Request.refused(StatusCode.INTERNAL, "grpc: failed to read decompressed data: " + e.getMessage());
         }
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 
 /** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
@@ -14,7 +16,7 @@ final class Output {
     private final int prefixBytes;
     private final int messageLength;
     private final boolean gzip;
-    private final int code;
+    private final @Nullable StatusCode code;
     private final String text;
     private int written;
 
@@ -22,7 +24,13 @@ final class Output {
     @Nullable
     Output next;
 
-    private Output(Http2Stream stream, Bytes content, int messageLength, boolean gzip, int code, String text) {
+    private Output(
+            Http2Stream stream,
+            Bytes content,
+            int messageLength,
+            boolean gzip,
+            @Nullable StatusCode code,
+            String text) {
         this.stream = stream;
         this.content = content;
         this.prefixBytes = messageLength == NONE ? 0 : PREFIX_BYTES;
@@ -33,23 +41,23 @@ final class Output {
     }
 
     static Output message(Http2Stream stream, Bytes message) {
-        return new Output(stream, message, message.length(), false, NONE, "");
+        return new Output(stream, message, message.length(), false, null, "");
     }
 
     /** Returns the only message of a successful call, together with its end. */
     static Output answer(Http2Stream stream, Bytes message, boolean gzip) {
-        return new Output(stream, message, message.length(), gzip, 0, "");
+        return new Output(stream, message, message.length(), gzip, StatusCode.OK, "");
     }
 
     static Output begin(Http2Stream stream, int messageLength) {
-        return new Output(stream, Bytes.EMPTY, messageLength, false, NONE, "");
+        return new Output(stream, Bytes.EMPTY, messageLength, false, null, "");
     }
 
     static Output part(Http2Stream stream, Bytes content) {
-        return new Output(stream, content, NONE, false, NONE, "");
+        return new Output(stream, content, NONE, false, null, "");
     }
 
-    static Output end(Http2Stream stream, int code, String text) {
+    static Output end(Http2Stream stream, StatusCode code, String text) {
         return new Output(stream, Bytes.EMPTY, NONE, false, code, text);
     }
 
@@ -69,11 +77,11 @@ final class Output {
 
     /** Returns whether the call ends after the content. */
     boolean ends() {
-        return code != NONE;
+        return code != null;
     }
 
-    int code() {
-        return code;
+    StatusCode code() {
+        return Objects.requireNonNull(code);
     }
 
     String text() {

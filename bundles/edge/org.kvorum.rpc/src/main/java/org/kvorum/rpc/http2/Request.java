@@ -2,6 +2,7 @@
 package org.kvorum.rpc.http2;
 
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
@@ -18,7 +19,7 @@ public record Request(Bytes message, @Nullable RpcException refusal) {
     }
 
     /** Returns a refusal with a status code of gRPC. */
-    public static Request refused(int code, String text) {
+    public static Request refused(StatusCode code, String text) {
         return new Request(Bytes.EMPTY, new RpcException(code, text));
     }
 }

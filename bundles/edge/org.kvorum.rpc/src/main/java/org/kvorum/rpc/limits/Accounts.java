@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.KeyUsage;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -27,8 +28,6 @@ import org.kvorum.command.RangeRequest;
  * key. Thread-safe; never blocks.
  */
 public final class Accounts {
-    /** The number of gRPC's status code {@code RESOURCE_EXHAUSTED}. */
-    private static final int RESOURCE_EXHAUSTED = 8;
 
     private static final String LEASE_GRANT = "etcdserverpb.Lease/LeaseGrant";
 
@@ -90,7 +89,7 @@ public final class Accounts {
             if (prefix != null) {
                 prefix.refused();
             }
-            reply.fail(new RpcException(RESOURCE_EXHAUSTED, refusal));
+            reply.fail(new RpcException(StatusCode.RESOURCE_EXHAUSTED, refusal));
             return null;
         }
         return new CountedReply(reply, user, prefix, largeRead, method.equals(LEASE_GRANT));

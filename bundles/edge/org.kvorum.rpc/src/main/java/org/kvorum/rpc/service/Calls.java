@@ -6,9 +6,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.Errors;
 
 /** Sends the answers of the member as replies. */
 final class Calls {
@@ -36,7 +36,7 @@ final class Calls {
         }
         var unused = result.whenComplete((value, failure) -> {
             if (failure != null) {
-                reply.fail(Errors.of(failure));
+                reply.fail(RpcException.of(failure));
             } else {
                 send(reply, longEncoder, encoder, value);
             }
@@ -48,7 +48,7 @@ final class Calls {
         if (error == null) {
             return false;
         }
-        reply.fail(Errors.of(error));
+        reply.fail(RpcException.of(error));
         return true;
     }
 
@@ -60,7 +60,7 @@ final class Calls {
             longResponse = longEncoder.apply(value);
             response = longResponse == null ? encoder.apply(value) : Bytes.EMPTY;
         } catch (RuntimeException e) {
-            reply.fail(Errors.of(e));
+            reply.fail(RpcException.of(e));
             return;
         }
         if (longResponse == null) {

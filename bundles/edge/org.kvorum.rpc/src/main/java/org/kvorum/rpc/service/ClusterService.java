@@ -13,13 +13,13 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
-import org.kvorum.rpc.call.Errors;
 
 /** {@code etcdserverpb.Cluster}. The headers of this service contain no revision. */
 public final class ClusterService implements RpcService {
@@ -115,7 +115,7 @@ public final class ClusterService implements RpcService {
         try {
             result = change.begin();
         } catch (RuntimeException e) {
-            reply.fail(Errors.of(e));
+            reply.fail(RpcException.of(e));
             return;
         }
         Calls.answer(result, reply, encoder);

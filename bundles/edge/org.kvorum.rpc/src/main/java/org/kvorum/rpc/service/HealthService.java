@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -16,7 +17,6 @@ import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
-import org.kvorum.rpc.call.Errors;
 
 /** {@code grpc.health.v1.Health}. Knows only the server as a whole, which has the empty name. */
 public final class HealthService implements RpcService {
@@ -57,7 +57,7 @@ public final class HealthService implements RpcService {
         if (service(message).isEmpty()) {
             reply.send(status(current()));
         } else {
-            reply.fail(new RpcException(Errors.NOT_FOUND, "unknown service"));
+            reply.fail(new RpcException(StatusCode.NOT_FOUND, "unknown service"));
         }
     }
 
@@ -95,7 +95,7 @@ public final class HealthService implements RpcService {
                     responses.send(status(SERVICE_UNKNOWN));
                 }
             } catch (RuntimeException e) {
-                responses.fail(Errors.of(e));
+                responses.fail(RpcException.of(e));
             }
         }
 

@@ -12,6 +12,7 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
@@ -21,7 +22,6 @@ import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
-import org.kvorum.rpc.call.Errors;
 
 /** {@code etcdserverpb.KV}. */
 public final class KvService implements RpcService {
@@ -122,7 +122,7 @@ public final class KvService implements RpcService {
         if (result instanceof WriteResult.Txn txn) {
             return responses.txn(txn.revision(), txn);
         }
-        throw Errors.of(((WriteResult.Refused) result).error());
+        throw RpcException.of(((WriteResult.Refused) result).error());
     }
 
     /** Returns the rows of a read. */

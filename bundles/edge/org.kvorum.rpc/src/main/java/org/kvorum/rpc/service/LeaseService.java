@@ -16,6 +16,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
@@ -23,7 +24,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
-import org.kvorum.rpc.call.Errors;
 
 /** {@code etcdserverpb.Lease}. */
 public final class LeaseService implements RpcService {
@@ -137,7 +137,7 @@ public final class LeaseService implements RpcService {
                 id = WireReader.findNumber(1, request);
             } catch (RuntimeException e) {
                 end();
-                responses.fail(Errors.of(e));
+                responses.fail(RpcException.of(e));
                 return;
             }
             boolean tooMany;
@@ -149,7 +149,7 @@ public final class LeaseService implements RpcService {
             }
             if (tooMany) {
                 end();
-                responses.fail(Errors.of(ErrorCode.TOO_MANY_REQUESTS));
+                responses.fail(RpcException.of(ErrorCode.TOO_MANY_REQUESTS));
                 return;
             }
             renewAll();
@@ -209,7 +209,7 @@ public final class LeaseService implements RpcService {
         private void renewed(long id, long revision, @Nullable Long ttl, @Nullable Throwable failure) {
             if (failure != null && !isMissing(failure)) {
                 end();
-                responses.fail(Errors.of(failure));
+                responses.fail(RpcException.of(failure));
                 return;
             }
             responses.send(headers.begin(revision, 2 * LEASE_BYTES)
@@ -228,7 +228,7 @@ public final class LeaseService implements RpcService {
         }
 
         private static boolean isMissing(Throwable failure) {
-            return Errors.unwrap(failure) instanceof RequestException refused
+            return RpcException.unwrap(failure) instanceof RequestException refused
                     && refused.error() == ErrorCode.LEASE_NOT_FOUND;
         }
     }

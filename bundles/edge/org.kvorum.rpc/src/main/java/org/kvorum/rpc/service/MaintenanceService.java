@@ -12,13 +12,13 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.AlarmRequest;
-import org.kvorum.rpc.call.Errors;
 
 /** {@code etcdserverpb.Maintenance}. */
 public final class MaintenanceService implements RpcService {
@@ -91,7 +91,7 @@ public final class MaintenanceService implements RpcService {
         }
         var actions = DowngradeAction.values();
         if (action < 0 || actions.length <= action) {
-            reply.fail(Errors.of(ErrorCode.UNKNOWN_METHOD));
+            reply.fail(RpcException.of(ErrorCode.UNKNOWN_METHOD));
             return;
         }
         Calls.answer(member.downgrade(actions[action], target), reply, clusterVersion -> headers.begin(
@@ -124,7 +124,7 @@ public final class MaintenanceService implements RpcService {
                 .varint(6, status.term())
                 .varint(7, status.appliedIndex());
         if (status.leader() == 0) {
-            out.string(8, Errors.of(ErrorCode.NO_LEADER).text());
+            out.string(8, RpcException.of(ErrorCode.NO_LEADER).text());
         }
         member.fault().ifPresent(fault -> out.string(8, fault.reason()));
         for (var alarm : status.alarms()) {
@@ -177,6 +177,6 @@ public final class MaintenanceService implements RpcService {
                     .varint(4, value.hashRevision())
                     .toBytes();
         }
-        throw Errors.of(hash instanceof KvHash.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
+        throw RpcException.of(hash instanceof KvHash.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);
     }
 }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
@@ -14,7 +15,6 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.rpc.call.Errors;
 
 /**
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only when the transport has room for it.
@@ -53,7 +53,7 @@ final class RangeStream implements RequestStream {
         try {
             request = RangeRequest.decode(message);
         } catch (RuntimeException e) {
-            out.fail(Errors.of(e));
+            out.fail(RpcException.of(e));
             return;
         }
         var refusal = refusal(request);
@@ -92,13 +92,13 @@ final class RangeStream implements RequestStream {
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
         var unused = result.whenComplete((read, failure) -> {
             if (failure != null) {
-                out.fail(Errors.of(failure));
+                out.fail(RpcException.of(failure));
                 return;
             }
             try {
                 chunk(request, KvService.rows(read));
             } catch (RuntimeException e) {
-                out.fail(Errors.of(e));
+                out.fail(RpcException.of(e));
             }
         });
     }
@@ -179,18 +179,18 @@ final class RangeStream implements RequestStream {
     static @Nullable RpcException refusal(RangeRequest request) {
         var error = RequestChecks.range(request);
         if (error != null) {
-            return Errors.of(error);
+            return RpcException.of(error);
         }
         boolean natural = request.sortOrder() == 0 || (request.sortOrder() == ASCEND && request.sortTarget() == 0);
         if (!natural) {
-            return new RpcException(Errors.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
+            return new RpcException(StatusCode.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
         }
         boolean filtered = request.minModRevision() != 0
                 || request.maxModRevision() != 0
                 || request.minCreateRevision() != 0
                 || request.maxCreateRevision() != 0;
         return filtered
-                ? new RpcException(Errors.UNIMPLEMENTED, "RangeStream does not support revision filters")
+                ? new RpcException(StatusCode.UNIMPLEMENTED, "RangeStream does not support revision filters")
                 : null;
     }
 }

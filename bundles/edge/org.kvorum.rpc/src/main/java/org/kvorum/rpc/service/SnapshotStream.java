@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
-import org.kvorum.rpc.call.Errors;
 
 /**
  * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A background loop reads the chunks in runs. A
@@ -52,12 +52,12 @@ final class SnapshotStream implements RequestStream {
         try {
             WireReader.check(request);
         } catch (WireFormatException e) {
-            out.fail(Errors.of(e));
+            out.fail(RpcException.of(e));
             return;
         }
         var unused = member.snapshot().whenComplete((opened, failure) -> {
             if (failure != null) {
-                out.fail(Errors.of(failure));
+                out.fail(RpcException.of(failure));
             } else {
                 begin(opened);
             }
@@ -124,7 +124,7 @@ final class SnapshotStream implements RequestStream {
             finished = sendRun();
         } catch (RuntimeException e) {
             finish();
-            out.fail(Errors.of(e));
+            out.fail(RpcException.of(e));
             return;
         }
         if (finished) {

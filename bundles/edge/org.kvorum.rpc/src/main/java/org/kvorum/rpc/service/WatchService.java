@@ -10,6 +10,7 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.watch.WatchCreate;
@@ -18,7 +19,6 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.limits.Accounts;
 import org.kvorum.rpc.limits.StreamWatches;
 
@@ -67,7 +67,7 @@ public final class WatchService implements RpcService {
                 take(request);
             } catch (WireFormatException e) {
                 cancelled();
-                responses.fail(Errors.of(e));
+                responses.fail(RpcException.of(e));
             }
         }
 
@@ -175,7 +175,7 @@ public final class WatchService implements RpcService {
         /** Clients treat this like a stop of the server: they connect again and continue their watches. */
         @Override
         public void ended() {
-            responses.fail(Errors.of(ErrorCode.STOPPED));
+            responses.fail(RpcException.of(ErrorCode.STOPPED));
         }
 
         private Bytes encode(WatchMessage message) {

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
@@ -65,12 +66,18 @@ final class AuditLogTest {
         var login = new WireWriter(16).string(1, "mallory").string(2, "hunter2").toBytes();
         try (var log = open("none")) {
             log.record(PUT, FakeContext.user("alice"), put("a"), null, Bytes.EMPTY, 0);
-            log.record(RANGE, FakeContext.user("alice"), key("a"), new RpcException(7, "denied"), Bytes.EMPTY, 0);
+            log.record(
+                    RANGE,
+                    FakeContext.user("alice"),
+                    key("a"),
+                    new RpcException(StatusCode.PERMISSION_DENIED, "denied"),
+                    Bytes.EMPTY,
+                    0);
             log.record(
                     "etcdserverpb.Auth/Authenticate",
                     new FakeContext(Caller.unknown(), ""),
                     login,
-                    new RpcException(3, ErrorCode.AUTH_FAILED.text()),
+                    new RpcException(StatusCode.INVALID_ARGUMENT, ErrorCode.AUTH_FAILED.text()),
                     Bytes.EMPTY,
                     0);
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -95,7 +96,7 @@ final class FakeCall implements Exchange {
     public void part(Bytes content) {}
 
     @Override
-    public void end(int code, String text) {
+    public void end(StatusCode code, String text) {
         ends.add(new RpcException(code, text));
     }
 

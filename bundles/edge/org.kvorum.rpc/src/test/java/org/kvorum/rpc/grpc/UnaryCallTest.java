@@ -9,11 +9,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
-import org.kvorum.rpc.call.Errors;
 import org.kvorum.rpc.http2.Request;
 
 final class UnaryCallTest {
@@ -39,7 +39,7 @@ final class UnaryCallTest {
         events.onMessage(Request.of(Bytes.of((byte) 0x0a, (byte) 0x7f)));
         events.onHalfClose();
 
-        assertThat(call.ends).extracting(RpcException::code).containsExactly(Errors.INTERNAL);
+        assertThat(call.ends).extracting(RpcException::code).containsExactly(StatusCode.INTERNAL);
     }
 
     /** Clients of Unix domain sockets have no address either. */

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.kv.StatusCode;
 
 final class HeaderWriterTest {
     private final HeaderWriter writer = new HeaderWriter();
@@ -27,12 +28,17 @@ final class HeaderWriterTest {
             assertThat(headers.get("content-type")).hasToString("application/grpc");
             assertThat(headers.contains("grpc-encoding", "gzip")).isEqualTo(call == 3);
 
-            writer.trailers(out, 1, call == 2 ? 14 : 0, call == 2 ? "100 % für alle" : "", false);
+            writer.trailers(
+                    out,
+                    1,
+                    call == 2 ? StatusCode.UNAVAILABLE : StatusCode.OK,
+                    call == 2 ? "100 % für alle" : "",
+                    false);
             var trailers = decode();
             assertThat(trailers.get("grpc-status")).hasToString(call == 2 ? "14" : "0");
             assertThat(trailers.get("grpc-message", "")).hasToString(call == 2 ? "100 %25 f%C3%BCr alle" : "");
         }
-        writer.trailers(out, 1, 5, "x".repeat(100_000), true);
+        writer.trailers(out, 1, StatusCode.NOT_FOUND, "x".repeat(100_000), true);
         var refusal = decode();
         assertThat(refusal.get("content-type")).hasToString("application/grpc");
         assertThat(refusal.get("grpc-message")).hasSize(4_096);
@@ -40,11 +46,11 @@ final class HeaderWriterTest {
 
     @Test
     void namesTheFieldsOfSuccessfulCallsByNumber() {
-        writer.trailers(out, 1, 0, "", true);
+        writer.trailers(out, 1, StatusCode.OK, "", true);
         out.clear();
 
         writer.headers(out, 3, false);
-        writer.trailers(out, 3, 0, "", false);
+        writer.trailers(out, 3, StatusCode.OK, "", false);
 
         assertThat(out.length()).isEqualTo(2 * Frames.HEADER_BYTES + 3);
     }

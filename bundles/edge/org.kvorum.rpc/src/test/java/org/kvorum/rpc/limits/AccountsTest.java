@@ -39,7 +39,7 @@ final class AccountsTest {
 
         @Override
         public void fail(RpcException error) {
-            assertThat(error.code()).isEqualTo(8);
+            assertThat(error.code()).isEqualTo(org.kvorum.api.kv.StatusCode.RESOURCE_EXHAUSTED);
             refusals.add(error.text());
         }
     };

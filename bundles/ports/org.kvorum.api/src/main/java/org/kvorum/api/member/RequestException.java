@@ -17,6 +17,12 @@ public final class RequestException extends RuntimeException {
         this.error = error;
     }
 
+    /** Creates the exception with details, which follow the text of the error. */
+    public RequestException(ErrorCode error, String details) {
+        super(error.text() + ": " + details, null, false, false);
+        this.error = error;
+    }
+
     /** Returns the reason. */
     public ErrorCode error() {
         return error;

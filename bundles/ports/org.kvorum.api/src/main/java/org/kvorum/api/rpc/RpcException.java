@@ -2,27 +2,77 @@
 package org.kvorum.api.rpc;
 
 import java.io.Serial;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.kvorum.api.kv.CompactedException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.bytes.WireFormatException;
 
 /** An error for the client: a gRPC status. Has no stack trace. */
 public final class RpcException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    private final int code;
+    private final StatusCode code;
 
     /**
      * Creates the error.
      *
-     * @param code the number of a gRPC status code
      * @param message etcd's text
      */
-    public RpcException(int code, String message) {
+    public RpcException(StatusCode code, String message) {
         super(message, null, false, false);
         this.code = code;
     }
 
+    /** Returns the gRPC error for an error of the member. */
+    public static RpcException of(ErrorCode error) {
+        return new RpcException(error.status(), error.text());
+    }
+
+    /** Returns the gRPC error for the failure of a future. */
+    public static RpcException of(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        if (cause instanceof RequestException refused) {
+            return new RpcException(refused.error().status(), String.valueOf(refused.getMessage()));
+        }
+        if (cause instanceof RpcException ready) {
+            return ready;
+        }
+        if (cause instanceof CompactedException) {
+            return of(ErrorCode.COMPACTED);
+        }
+        if (cause instanceof WireFormatException malformed) {
+            // The same text as from grpc-go and protobuf-go.
+            return new RpcException(
+                    StatusCode.INTERNAL,
+                    "grpc: error unmarshalling request: "
+                            + (malformed.isInvalidText()
+                                    ? "string field contains invalid UTF-8"
+                                    : "proto: cannot parse invalid wire-format data"));
+        }
+        if (cause instanceof CancellationException) {
+            return new RpcException(StatusCode.CANCELED, "context canceled");
+        }
+        var text = cause.getMessage();
+        return new RpcException(StatusCode.UNKNOWN, text == null ? cause.toString() : text);
+    }
+
+    /** Returns the cause of a wrapped failure. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
     /** Returns the gRPC status code. */
-    public int code() {
+    public StatusCode code() {
         return code;
     }
 

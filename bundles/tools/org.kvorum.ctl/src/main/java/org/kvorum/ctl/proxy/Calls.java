@@ -4,6 +4,7 @@ package org.kvorum.ctl.proxy;
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
@@ -32,6 +33,8 @@ interface Calls {
     /** Returns the reason of a failed call. */
     static RpcException reason(Throwable failure) {
         var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RpcException known ? known : new RpcException(13, String.valueOf(cause));
+        return cause instanceof RpcException known
+                ? known
+                : new RpcException(StatusCode.INTERNAL, String.valueOf(cause));
     }
 }

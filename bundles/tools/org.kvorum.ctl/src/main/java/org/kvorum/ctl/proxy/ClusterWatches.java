@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -28,9 +29,6 @@ final class ClusterWatches {
     private static final int ATTEMPTS_MAX = 25;
 
     private static final String NO_LEADER = "etcdserver: no leader";
-    private static final int UNAUTHENTICATED = 16;
-    private static final int PERMISSION_DENIED = 7;
-    private static final int INVALID_ARGUMENT = 3;
 
     private final Upstream upstream;
     private final ScheduledExecutorService timer;
@@ -212,7 +210,7 @@ final class ClusterWatches {
 
         @Override
         public void complete() {
-            fail(new RpcException(14, "the server has ended the stream"));
+            fail(new RpcException(StatusCode.UNAVAILABLE, "the server has ended the stream"));
         }
 
         @Override

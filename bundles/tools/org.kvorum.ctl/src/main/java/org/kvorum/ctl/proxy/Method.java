@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
@@ -40,8 +41,6 @@ record Method(MethodDescriptor<Bytes, Bytes> wire, Message request, Message resp
                     .build(),
             of(LeaseGrpc.getLeaseKeepAliveMethod()).request(),
             of(LeaseGrpc.getLeaseKeepAliveMethod()).response());
-
-    private static final int INTERNAL = 13;
 
     static Method of(MethodDescriptor<?, ?> generated) {
         return new Method(
@@ -75,7 +74,7 @@ record Method(MethodDescriptor<Bytes, Bytes> wire, Message request, Message resp
                     .getParserForType()
                     .parseFrom(message.backingArray(), message.backingOffset(), message.length());
         } catch (InvalidProtocolBufferException e) {
-            throw new RpcException(INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
+            throw new RpcException(StatusCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
         }
     }
 

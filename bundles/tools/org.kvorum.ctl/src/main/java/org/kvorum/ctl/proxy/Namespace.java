@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Set;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
@@ -21,7 +22,6 @@ final class Namespace {
             "etcdserverpb.KV", "etcdserverpb.Watch", "etcdserverpb.Lease", "v3lockpb.Lock", "v3electionpb.Election");
 
     private static final ByteString NUL = ByteString.copyFrom(new byte[1]);
-    private static final int INVALID_ARGUMENT = 3;
 
     private final ByteString prefix;
 
@@ -73,7 +73,7 @@ final class Namespace {
         var last = end == null ? ByteString.EMPTY : (ByteString) message.getField(end);
         if (first.isEmpty() && last.isEmpty()) {
             if (!(message instanceof WatchCreateRequest)) {
-                throw new RpcException(INVALID_ARGUMENT, "etcdserver: key is not provided");
+                throw new RpcException(StatusCode.INVALID_ARGUMENT, "etcdserver: key is not provided");
             }
             // as in etcd, this watches the key that consists of a zero byte
             first = NUL;

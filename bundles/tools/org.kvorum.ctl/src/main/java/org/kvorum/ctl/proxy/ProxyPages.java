@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.web.WebPages;
@@ -25,7 +26,6 @@ import org.kvorum.proto.etcdserverpb.RangeResponse;
 
 /** The HTTP pages of a proxy: health and metrics of the cluster, and of the proxy itself. */
 final class ProxyPages implements WebPages {
-    private static final int PERMISSION_DENIED = 7;
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final Calls cluster;
@@ -109,7 +109,7 @@ final class ProxyPages implements WebPages {
                     }
                     RpcException reason = Calls.reason(failure);
                     // without permission there is also an answer
-                    return reason.code() == PERMISSION_DENIED ? "" : "GET ERROR:" + reason.text();
+                    return reason.code() == StatusCode.PERMISSION_DENIED ? "" : "GET ERROR:" + reason.text();
                 });
     }
 

@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -61,7 +62,7 @@ final class Upstream implements Calls, AutoCloseable {
 
     private static RpcException error(Status status) {
         var text = status.getDescription();
-        return new RpcException(status.getCode().value(), text == null ? "" : text);
+        return new RpcException(StatusCode.of(status.getCode().value()), text == null ? "" : text);
     }
 
     /** Receives the answer of a unary call. */

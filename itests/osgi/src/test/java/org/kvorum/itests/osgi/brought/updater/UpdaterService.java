@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Access;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -21,7 +22,6 @@ import org.osgi.service.component.annotations.Component;
 /** Describes bundles, and updates them. */
 @Component
 public final class UpdaterService implements RpcService {
-    private static final int INTERNAL = 13;
 
     private final BundleContext context;
     private final Executor executor = task -> new Thread(task, "updater").start();
@@ -46,7 +46,7 @@ public final class UpdaterService implements RpcService {
                     try {
                         reply.send(Bytes.utf8(describe(bundle(words[1]), words[0])));
                     } catch (ClassNotFoundException e) {
-                        reply.fail(new RpcException(INTERNAL, e.toString()));
+                        reply.fail(new RpcException(StatusCode.INTERNAL, e.toString()));
                     }
                 }),
                 // <bundle> [<jar>]: starts an update, which may end this call too
