@@ -104,6 +104,11 @@ final class Machine {
         environment.setClocks(
                 dice.between(-1L << 60, 1L << 60), 1 + scenario.get(Scenario.CLOCK_DRIFT) * dice.between(-2, 2) / 2);
         environment.setTaskTime(this::taskNanos);
+        if (scenario.get(Scenario.SMALL_HEAP)) {
+            // The data must fit, because nothing would end its alarm.
+            boolean little = scenario.get(Scenario.DATA) == Scenario.Data.SMALL && scenario.get(Scenario.DURABLE_ENGINE);
+            environment.setHeap(little ? 2L << 20 : 64L << 20);
+        }
     }
 
     /** Returns a machine in another network with the files of this one. Its member starts with {@code --force-new-cluster} until that has succeeded. */

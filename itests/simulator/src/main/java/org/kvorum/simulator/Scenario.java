@@ -73,6 +73,9 @@ public final class Scenario {
     /** Whether the engine has almost no cache, and the applier pauses as soon as a few writes wait for the engine. */
     static final Choice<Boolean> LITTLE_MEMORY = chance("little memory", 0.4);
 
+    /** Whether the heap is so small that snapshots, proposals and watches reach their shares of it. */
+    static final Choice<Boolean> SMALL_HEAP = chance("small heap", 0.15);
+
     /** By how much the clocks of a machine may be faster or slower than those of the clients. */
     static final Choice<Double> CLOCK_DRIFT = oneOf("clock drift", 0.0, 0.0, 0.0, 0.001, 0.02, 0.25);
 
@@ -129,6 +132,7 @@ public final class Scenario {
             STRICT_RECONFIG,
             QUOTA_BYTES,
             LITTLE_MEMORY,
+            SMALL_HEAP,
             CLOCK_DRIFT,
             FAULTY,
             CALM,

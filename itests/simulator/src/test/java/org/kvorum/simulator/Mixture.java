@@ -24,6 +24,7 @@ record Mixture(LongFunction<Scenario> scenarios) {
                 .and(Scenario.DURABLE_ENGINE, true)
                 .and(Scenario.QUOTA_BYTES, 0)
                 .and(Scenario.LITTLE_MEMORY, false)
+                .and(Scenario.SMALL_HEAP, false)
                 .and(Scenario.CLOCK_DRIFT, 0.0)
                 .and(Scenario.FAULTY, Duration.ofSeconds(15))
                 .and(Scenario.CALM, Duration.ofSeconds(1))

@@ -9,12 +9,14 @@ import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.env.sim.InlineEventLoop;
 
 /** An environment with seeded random numbers, and a time that the test sets. */
 final class FixedEnvironment implements Environment {
+    private final MemoryBudget memory = new MemoryBudget(1L << 30);
     private final Random random = new Random(11);
     long nanos;
 
@@ -36,6 +38,11 @@ final class FixedEnvironment implements Environment {
     @Override
     public Disk disk() {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.ClientEdgeFactory;
@@ -45,16 +46,13 @@ import org.slf4j.LoggerFactory;
 final class ClientEdge implements ClientEdgeFactory.Edge {
     private static final Logger LOG = LoggerFactory.getLogger(ClientEdge.class);
 
-    /** All long answers together may use one eighth of the heap. */
-    private static final int LONG_ANSWERS_PART = 8;
-
     private final EventLoop loop;
 
     /** Makes the metrics page. It has no other work, so that a scrape waits for nothing. */
     private final EventLoop scrapes;
 
     private final CompletableFuture<Void> ready;
-    private final LongAnswers longAnswers = new LongAnswers(Runtime.getRuntime().maxMemory() / LONG_ANSWERS_PART);
+    private final LongAnswers longAnswers;
     private final Accounts accounts;
     private final LimitsFile limits;
     private final @Nullable AuditLog audit;
@@ -78,6 +76,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             Mounts mounts,
             PageMounts pages,
             EventLoops loops) {
+        this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS));
         this.ports = new ClientPorts(settings, environment, metrics, loops);
         this.audit = audit(settings, environment, metrics);
         this.accounts = new Accounts(member, metrics, environment.ticker());

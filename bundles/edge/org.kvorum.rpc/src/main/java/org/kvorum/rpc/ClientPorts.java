@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.rpc.call.ClientMemory;
@@ -27,10 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ClientPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientPorts.class);
 
-    /** All unfinished requests and unread answers together may use a quarter of the heap. */
-    private static final int HEAP_TO_CLIENTS_RATIO = 4;
-
-    private final ClientMemory memory = new ClientMemory(Runtime.getRuntime().maxMemory() / HEAP_TO_CLIENTS_RATIO);
+    private final ClientMemory memory;
     private final EdgeSettings settings;
     private final PortSecurity security;
     private final Listeners listeners;
@@ -44,6 +42,7 @@ final class ClientPorts implements AutoCloseable {
      */
     ClientPorts(EdgeSettings settings, Environment environment, Metrics metrics, EventLoops loops) {
         this.settings = settings;
+        this.memory = new ClientMemory(environment.memory().bytes(Share.CONNECTIONS));
         this.security = security(settings, environment, metrics);
         this.listeners = new Listeners(loops, environment, settings.sharesPorts(), memory);
         this.profiling = settings.profiles()

@@ -15,11 +15,14 @@ import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 
 /** An environment with real threads and a fixed clock. */
 class TestEnvironment implements Environment {
+    private final MemoryBudget memory = new MemoryBudget(1L << 30);
+
     @Override
     public InstantSource clock() {
         return InstantSource.fixed(Instant.EPOCH);
@@ -38,6 +41,11 @@ class TestEnvironment implements Environment {
     @Override
     public Disk disk() {
         throw new UnsupportedOperationException("the edge keeps no files");
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

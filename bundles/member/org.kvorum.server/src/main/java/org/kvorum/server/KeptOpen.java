@@ -13,6 +13,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 import org.slf4j.Logger;
@@ -101,6 +102,11 @@ final class KeptOpen implements Environment {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return environment.memory();
     }
 
     @Override

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.lease.Lessor;
@@ -92,14 +94,8 @@ final class MemberAssembly {
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
     private static final int ELECTION_TICKS_MIN = 2;
 
-    /**
-     * Appends that a follower has not answered may use an eighth of the heap. The follower keeps them in memory until they are on its disk, which may not respond.
-     * All members should have the same heap size.
-     */
-    private static final int HEAP_TO_UNANSWERED_RATIO = 8;
-
     private final Parts parts;
-    private final Environment environment;
+    final Environment environment;
     private final Ticker ticker;
     private final Consumer<Throwable> failure;
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -156,6 +152,7 @@ final class MemberAssembly {
     final CorruptionChecks corruptionChecks;
     final Peers peers;
     final Joining joining;
+    private final MemoryBudget.Tenant tenant;
 
     /**
      * Opens the data directory and creates the parts, but does not start them.
@@ -169,6 +166,7 @@ final class MemberAssembly {
         this.ticker = environment.ticker();
         this.failure = failure;
         this.options = options;
+        this.tenant = kept.keep(environment.memory().join());
         this.watchdog = new Watchdog(environment.newEventLoop("kvorum-watchdog", this::fail), options.stallTimeout());
         kept.wrapNewLoops(watchdog::watch);
         var listener = kept.keep(listen());
@@ -186,10 +184,8 @@ final class MemberAssembly {
                 writes::propose,
                 () -> environment.newEventLoop("kvorum-login", this::fail));
         this.hub = newWatchHub();
-        this.quota = new Quota(
-                state.backend(),
-                options::quotaBytes,
-                new HeapUse(this::dataBytesInHeap, Runtime.getRuntime().maxMemory()));
+        this.quota = new Quota(state.backend(), options::quotaBytes, new HeapUse(environment.memory()));
+        tenant.measureData(this::dataBytesInHeap);
         this.requestTimes = new RequestTimes(LOG, ticker, options::warningApplyDuration, parts.metrics());
         this.defragmentation = new Defragmentation(state.backend(), options.snapDirectory(), ticker);
         this.databaseImages = new DatabaseImages(loops.state(), state.backend(), state.membership(), parts.databases());
@@ -240,6 +236,7 @@ final class MemberAssembly {
                 new SnapshotInstaller(state, opened.files(), parts.metrics(), loops.state(), this::fail);
         this.snapshots = new Snapshots(
                 options,
+                environment.memory(),
                 opened.snapshotIndex(),
                 state.backend(),
                 opened.files(),
@@ -365,6 +362,7 @@ final class MemberAssembly {
     void close() {
         Stream.<AutoCloseable>of(
                         () -> proposals.end(ErrorCode.STOPPED),
+                        tenant,
                         watchdog::close,
                         joining::stop,
                         logins,
@@ -411,7 +409,7 @@ final class MemberAssembly {
                                 options.featureEnabled("LeaseCheckpointPersist", true)),
                         leaseClock,
                         environment.random());
-        var store = parts.stores().open(backend, lessor, options.store(), loops.background());
+        var store = parts.stores().open(backend, lessor, options.store(environment.memory()), loops.background());
         var alarms = new Alarms(backend, parts.metrics());
         return new StateMachine(backend, store, lessor, opened.membership(), alarms, newAuthStore());
     }
@@ -430,7 +428,7 @@ final class MemberAssembly {
                         state.store(),
                         new WatchOptions(
                                 options.progressNotifyInterval(),
-                                options.requestBytesMax() + MESSAGE_OVERHEAD_BYTES,
+                                options.requestBytesMax(environment.memory()) + MESSAGE_OVERHEAD_BYTES,
                                 permissions::watchRefusal),
                         environment,
                         loops.watch());
@@ -448,7 +446,8 @@ final class MemberAssembly {
                 .withElections(options.config().get(Setting.PRE_VOTE), true)
                 .withApplied(state.backend().consistentIndex());
         var flow = config.flow();
-        long unanswered = Math.max(flow.maxMessageBytes(), Runtime.getRuntime().maxMemory() / HEAP_TO_UNANSWERED_RATIO);
+        // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.
+        long unanswered = Math.max(flow.maxMessageBytes(), environment.memory().part(Share.REPLICATION));
         return new Raft(config.withFlow(flow.maxMessageBytes(), flow.maxInflightMessages(), unanswered), opened.log());
     }
 

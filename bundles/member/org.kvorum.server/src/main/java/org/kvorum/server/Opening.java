@@ -195,7 +195,8 @@ final class Opening {
     }
 
     private StateFiles stateFiles() {
-        return StateFiles.of(disk, parts.databases(), engine, options);
+        return StateFiles.of(
+                disk, parts.databases(), engine, options, parts.environment().memory());
     }
 
     /**

@@ -81,10 +81,11 @@ public final class RunningMember implements Member, AutoCloseable {
                 .addKeyValue("applied-index", parts.applier.appliedIndex())
                 .addKeyValue("revision", store().revision())
                 .log("starting raft member");
-        if (options.requestBytesMax() < options.config().get(Setting.MAX_REQUEST_BYTES)) {
+        int requestBytesMax = options.requestBytesMax(parts.environment.memory());
+        if (requestBytesMax < options.config().get(Setting.MAX_REQUEST_BYTES)) {
             LOG.atWarn()
                     .addKeyValue("max-request-bytes", options.config().get(Setting.MAX_REQUEST_BYTES))
-                    .addKeyValue("limit", options.requestBytesMax())
+                    .addKeyValue("limit", requestBytesMax)
                     .log(
                             "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");
         }

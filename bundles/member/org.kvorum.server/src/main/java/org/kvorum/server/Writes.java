@@ -2,12 +2,12 @@
 package org.kvorum.server;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.member.ApplyResult;
@@ -32,15 +32,11 @@ final class Writes implements LeaseExpiry.Log {
 
     /**
      * Refuses requests while the applied index is further behind the commit index. The limit is high, because a follower may learn of many thousand committed
-     * entries at once. {@link #PROPOSED_BYTES_MAX} limits the bytes of pending proposals.
+     * entries at once. {@link Share#PROPOSALS} limits the bytes of pending proposals.
      */
     private static final long APPLY_LAG_MAX = 50_000;
 
-    /** Pending proposals may use one eighth of the heap. Each is in memory twice: as received, and in its envelope. */
-    private static final long PROPOSED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
-
     private final MemberAssembly member;
-    private final AtomicLong proposedBytes = new AtomicLong();
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
@@ -171,18 +167,19 @@ final class Writes implements LeaseExpiry.Log {
         if (caller.kind() == Caller.Kind.REJECTED) {
             return refused(ErrorCode.INVALID_AUTH_TOKEN);
         }
+        var memory = member.environment.memory();
         long requestId = member.ids.next();
         var user = inLog(caller);
         var span = Tracing.step("raft");
         var data = new Envelope(requestId, user.username(), user.authRevision(), command)
                 .encode(span == null ? Bytes.EMPTY : span.context());
-        if (member.options.requestBytesMax() < data.length()) {
+        if (member.options.requestBytesMax(memory) < data.length()) {
             return refused(ErrorCode.REQUEST_TOO_LARGE);
         }
         long size = data.length();
-        long waiting = proposedBytes.addAndGet(size);
-        if (PROPOSED_BYTES_MAX < waiting && size < waiting) {
-            proposedBytes.addAndGet(-size);
+        var proposed = memory.pool(Share.PROPOSALS);
+        // A proposal that is larger than the share is accepted when it is the only one.
+        if (!proposed.take(size, Math.max(size, proposed.bytesMax()))) {
             return refused(ErrorCode.TOO_MANY_REQUESTS);
         }
         var times = member.requestTimes;
@@ -190,7 +187,7 @@ final class Writes implements LeaseExpiry.Log {
         var future = member.proposals.register(requestId);
         var unused = future.whenComplete((result, failure) -> {
             times.written(command, begunNanos, failure == null);
-            proposedBytes.addAndGet(-size);
+            proposed.release(size);
             if (span != null) {
                 span.end(failure == null ? "" : String.valueOf(failure.getMessage()));
             }

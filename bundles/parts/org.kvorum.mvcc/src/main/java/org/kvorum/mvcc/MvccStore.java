@@ -30,13 +30,6 @@ import org.kvorum.command.TxnRequest;
 
 /** The key-value store: an index in memory, and records in the backend. */
 final class MvccStore implements KvStore {
-    /**
-     * The size limit of one part of the history; the part ends with the revision that reaches it. A part becomes one watch message, which is in memory
-     * several times while it is encoded, so a small heap needs smaller parts.
-     */
-    private static final long HISTORY_BYTES_MAX =
-            Math.min(16L << 20, Runtime.getRuntime().maxMemory() / 64);
-
     private final Backend backend;
     private final StoreSeries series;
     private final LeaseBook leases;
@@ -80,7 +73,7 @@ final class MvccStore implements KvStore {
         this.series = series;
         this.backend = backend;
         this.leases = leases;
-        this.records = new Records(backend, this::compactRevision, openReads, pairsBytesMax);
+        this.records = new Records(backend, this::compactRevision, openReads, pairsBytesMax, options.cacheBytesMax());
         this.reads = new RangeReads(records);
         this.options = options;
         this.backgroundLoop = backgroundLoop;
@@ -288,7 +281,7 @@ final class MvccStore implements KvStore {
             long bytes = 0;
             while (cursor.next()) {
                 var change = RevisionKey.decode(cursor.key());
-                if (change.main() > reached && (events.size() >= eventsMax || bytes >= HISTORY_BYTES_MAX)) {
+                if (change.main() > reached && (events.size() >= eventsMax || bytes >= options.historyBytesMax())) {
                     last = change.main() - 1;
                     break;
                 }

@@ -17,9 +17,6 @@ final class Records {
     /** Few, because a collection of the heap copies those that were written since the last one. */
     private static final int WRITTEN_SLOTS = 1 << 10;
 
-    private static final long CACHE_BYTES_MAX =
-            Math.min(32L << 20, Runtime.getRuntime().maxMemory() / 32);
-
     /** Up to this number, records are read one by one and cached. For more, a search in the cache costs as much as reading the pages. */
     private static final int FEW = 16;
 
@@ -27,8 +24,8 @@ final class Records {
     private final LongSupplier compactRevision;
     private final OpenReads openReads;
     private final long pairsBytesMax;
-    private final RecordCache read = new RecordCache(READ_SLOTS, CACHE_BYTES_MAX);
-    private final RecordCache written = new RecordCache(WRITTEN_SLOTS, CACHE_BYTES_MAX / 4);
+    private final RecordCache read;
+    private final RecordCache written;
 
     /**
      * Creates the records.
@@ -36,7 +33,14 @@ final class Records {
      * @param compactRevision the published compact revision
      * @param pairsBytesMax pairs above this total size are read only when the answer is sent
      */
-    Records(Backend backend, LongSupplier compactRevision, OpenReads openReads, long pairsBytesMax) {
+    Records(
+            Backend backend,
+            LongSupplier compactRevision,
+            OpenReads openReads,
+            long pairsBytesMax,
+            long cacheBytesMax) {
+        this.read = new RecordCache(READ_SLOTS, cacheBytesMax / 5 * 4);
+        this.written = new RecordCache(WRITTEN_SLOTS, cacheBytesMax / 5);
         this.backend = backend;
         this.compactRevision = compactRevision;
         this.openReads = openReads;

@@ -254,10 +254,8 @@ final class MvccStoreTest {
         for (int i = 0; i < 30; i++) {
             bench.put("k", value);
         }
-        if (Runtime.getRuntime().maxMemory() >= 1L << 30) {
-            // etcd sends all events together to a watch that catches up
-            assertThat(bench.store.history(2, 11, 1000).events()).hasSize(10);
-        }
+        // etcd sends all events together to a watch that catches up
+        assertThat(bench.store.history(2, 11, 1000).events()).hasSize(10);
         long from = 2;
         for (int parts = 0; from <= 31; parts++) {
             assertThat(parts).isLessThan(30);

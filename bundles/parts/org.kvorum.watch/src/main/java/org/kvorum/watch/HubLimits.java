@@ -10,9 +10,8 @@ package org.kvorum.watch;
  * @param recentBytesMax the maximum size of these revisions
  */
 record HubLimits(int feedChangesMax, long feedBytesMax, int recentChangesMax, long recentBytesMax) {
-    static final HubLimits DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
-
-    private static HubLimits ofHeap(long bytesMax) {
-        return new HubLimits(8192, Math.min(16L << 20, bytesMax / 64), 4096, Math.min(8L << 20, bytesMax / 128));
+    /** Returns the limits of a hub that may use this much memory. */
+    static HubLimits of(long bytes) {
+        return new HubLimits(8192, bytes / 3 * 2, 4096, bytes / 3);
     }
 }

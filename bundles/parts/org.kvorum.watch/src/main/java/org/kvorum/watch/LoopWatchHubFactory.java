@@ -3,6 +3,7 @@ package org.kvorum.watch;
 
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
@@ -34,6 +35,7 @@ public final class LoopWatchHubFactory implements WatchHubFactory {
 
     @Override
     public WatchHub open(KvStore store, WatchOptions options, Environment environment, EventLoop loop) {
-        return LoopWatchHub.open(store, options, environment.random(), loop, HubLimits.DEFAULT, events);
+        var limits = HubLimits.of(environment.memory().part(Share.WATCH_EVENTS));
+        return LoopWatchHub.open(store, options, environment.random(), loop, limits, events);
     }
 }

@@ -24,7 +24,7 @@ final class LoopWatchHubTest {
     private final FakeStore store = new FakeStore();
     private final ManualLoop loop = new ManualLoop();
     private final WatchHub hub =
-            LoopWatchHub.open(store, new WatchOptions(INTERVAL, 300), new Random(7), loop, HubLimits.DEFAULT);
+            LoopWatchHub.open(store, new WatchOptions(INTERVAL, 300), new Random(7), loop, HubLimits.of(24 << 20));
     private final RecordingSink sink = new RecordingSink();
     private final WatchStream stream = hub.open(sink);
 
@@ -80,7 +80,7 @@ final class LoopWatchHubTest {
             return keys.equals(key("lost")) && 5 < authRevision.get() ? "denied" : "";
         };
         var guarded = LoopWatchHub.open(
-                        store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.DEFAULT)
+                        store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.of(24 << 20))
                 .open(sink);
         guarded.create(WatchCreate.of(key("kept"), 0, Caller.user("alice", 5, "")));
         guarded.create(WatchCreate.of(key("lost"), 0, Caller.user("alice", 5, "")));

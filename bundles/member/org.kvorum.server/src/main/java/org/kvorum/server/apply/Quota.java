@@ -37,7 +37,7 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
         return heap.hasRoom()
                 ? "the database has reached --quota-backend-bytes=" + bytesMax.getAsLong()
                         + "; compact and defragment it, or raise the quota, then disarm the alarm"
-                : "keys, their revisions and leases use " + heap.bytes().getAsLong() / MIB
+                : "keys, their revisions and leases use " + heap.bytes() / MIB
                         + " MiB of the heap; their limit is "
                         + heap.limit() / MIB + " MiB; delete and compact, or restart the member with"
                         + " a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, then disarm the alarm";

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthOptions;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
@@ -48,7 +50,7 @@ public final class ServerSettings {
     private static final class Parsed {
         private final MemberSettings config;
         private @Nullable Long quotaBytes;
-        private @Nullable Integer requestBytesMax;
+        private @Nullable Long requestBytesMax;
         private @Nullable Duration warningApplyDuration;
 
         Parsed(MemberSettings config) {
@@ -65,12 +67,10 @@ public final class ServerSettings {
             return known;
         }
 
-        int requestBytesMax() {
+        long requestBytesMax() {
             var known = requestBytesMax;
             if (known == null) {
-                known = ServerSettings.requestBytesMax(
-                        config.get(Setting.MAX_REQUEST_BYTES),
-                        Runtime.getRuntime().maxMemory());
+                known = config.get(Setting.MAX_REQUEST_BYTES);
                 requestBytesMax = known;
             }
             return known;
@@ -154,13 +154,15 @@ public final class ServerSettings {
                 limit <= 0 ? BackendOptions.DEFAULT.batchLimit() : limit);
     }
 
-    public KvOptions store() {
+    public KvOptions store(MemoryBudget memory) {
         int limit = count(Setting.COMPACTION_BATCH_LIMIT);
         var pause = config.get(Setting.COMPACTION_SLEEP_INTERVAL);
         return new KvOptions(
                 limit <= 0 ? KvOptions.DEFAULT.compactionBatchLimit() : limit,
                 pause.isZero() ? KvOptions.DEFAULT.compactionSleepInterval() : pause,
-                HeapUse.indexBytesMax(Runtime.getRuntime().maxMemory()));
+                HeapUse.indexBytesMax(memory),
+                memory.part(Share.RECORD_CACHE),
+                memory.part(Share.WATCH_HISTORY));
     }
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */
@@ -214,8 +216,8 @@ public final class ServerSettings {
     }
 
     /** Returns the size of the largest request. This is less than the flag if this member could not apply such a request again at each start. */
-    public int requestBytesMax() {
-        return parsed.requestBytesMax();
+    public int requestBytesMax(MemoryBudget memory) {
+        return requestBytesMax(parsed.requestBytesMax(), memory.heapBytes());
     }
 
     public static int requestBytesMax(long configured, long heapBytes) {

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
@@ -26,16 +28,13 @@ import org.slf4j.LoggerFactory;
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-    /** A snapshot is also due when the entries since the last one use this much memory. */
-    private static final long LOG_BYTES_MAX =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
-
     /** An image may be at most this many times larger than the log since the last one. */
     private static final int IMAGE_TO_LOG_RATIO_MAX = 8;
 
     private static final int IMAGES_KEPT = 2;
 
     private final ServerSettings options;
+    private final MemoryBudget memory;
     private final Backend backend;
     private final StateFiles files;
     private final LogWriter logWriter;
@@ -76,11 +75,13 @@ public final class Snapshots {
     /**
      * Creates an object that has taken no snapshot yet.
      *
+     * @param memory a snapshot is also due when the entries since the last one use their share of it
      * @param lastIndex the log index of the last snapshot
      * @param failure called with a fatal error
      */
     public Snapshots(
             ServerSettings options,
+            MemoryBudget memory,
             long lastIndex,
             Backend backend,
             StateFiles files,
@@ -89,6 +90,7 @@ public final class Snapshots {
             Context context,
             Consumer<Throwable> failure) {
         this.options = options;
+        this.memory = memory;
         this.lastIndex = lastIndex;
         this.recordedIndex = lastIndex;
         this.backend = backend;
@@ -126,7 +128,7 @@ public final class Snapshots {
         boolean known = index == recordedIndex;
         boolean imageIsExtra = files.engine().durable();
         // Large entries are not kept for slow followers: a few thousand of them would fill the heap.
-        long keptFromMax = LOG_BYTES_MAX <= bytes ? lastIndex : 0;
+        long keptFromMax = memory.part(Share.LOG) <= bytes ? lastIndex : 0;
         busy = true;
         bytes = 0;
         lastIndex = index;
@@ -200,7 +202,7 @@ public final class Snapshots {
     }
 
     private boolean isDue(long index) {
-        if (index - lastIndex < options.snapshotCount() && bytes < LOG_BYTES_MAX) {
+        if (index - lastIndex < options.snapshotCount() && bytes < memory.part(Share.LOG)) {
             return false;
         }
         // An image contains all data, even if little has changed: write it only after enough new log entries.

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
@@ -23,16 +25,6 @@ import org.kvorum.server.settings.ServerSettings;
  * <p>During an engine switch, a snapshot saves what both engines need, so that the member can restart with either.
  */
 public final class StateFiles {
-    private static final long MIB = 1L << 20;
-
-    /**
-     * The cache of an engine gets an eighth of the heap within these bounds, but never more than a quarter. A larger cache would not help: the operating system
-     * caches the files as well, and can free that memory.
-     */
-    private static final long CACHE_BYTES_MIN = 64 * MIB;
-
-    private static final long CACHE_BYTES_MAX = 128 * MIB;
-
     private final Disk disk;
     private final Function<StorageEngine, EngineStores> storesOf;
     private final ReceivedDatabases received;
@@ -60,9 +52,9 @@ public final class StateFiles {
     }
 
     /** Returns the files of a member with these settings. */
-    public static StateFiles of(Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options) {
-        long heap = Runtime.getRuntime().maxMemory();
-        long cache = Math.min(heap / 4, Math.min(CACHE_BYTES_MAX, Math.max(CACHE_BYTES_MIN, heap / 8)));
+    public static StateFiles of(
+            Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options, MemoryBudget memory) {
+        long cache = memory.part(Share.ENGINE_CACHE);
         return new StateFiles(
                 disk,
                 options.snapDirectory(),

@@ -4,20 +4,29 @@ package org.kvorum.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.env.MemoryBudget;
 
 class HeapUseTest {
     private static final long MIB = 1 << 20;
 
+    private final MemoryBudget memory = new MemoryBudget(1024 * MIB);
+
     @Test
     void refusesDataBeforeTheHeapIsFull() {
-        assertThat(new HeapUse(() -> 690 * MIB, 1024 * MIB).hasRoom()).isTrue();
-        assertThat(new HeapUse(() -> 800 * MIB, 1024 * MIB).hasRoom()).isFalse();
+        var heap = new HeapUse(memory);
+        memory.join().measureData(() -> 400 * MIB);
+        assertThat(heap.hasRoom()).isTrue();
+        try (var second = memory.join()) {
+            second.measureData(() -> 100 * MIB);
+            assertThat(heap.hasRoom()).isFalse();
+        }
+        assertThat(heap.hasRoom()).isTrue();
     }
 
     @Test
     void startsWithAllDataThatItHasAccepted() {
-        assertThat(HeapUse.indexBytesMax(1024 * MIB))
-                .isGreaterThan(new HeapUse(() -> 0, 1024 * MIB).limit())
+        assertThat(HeapUse.indexBytesMax(memory))
+                .isGreaterThan(new HeapUse(memory).limit())
                 .isLessThan(1024 * MIB);
     }
 }

@@ -428,6 +428,7 @@ class SnapshotInstallerTest {
         private Snapshots snapshots(Backend backend, StateFiles files) {
             return new Snapshots(
                     new ServerSettings(new MemberSettings(Map.of())),
+                    environment.memory(),
                     0,
                     backend,
                     files,

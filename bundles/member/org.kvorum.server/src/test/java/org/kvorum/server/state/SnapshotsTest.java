@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
@@ -201,6 +202,7 @@ final class SnapshotsTest {
                 Map.of("consistentIndex", 9L, "view", view, "commit", CompletableFuture.<Void>completedFuture(null)));
         return new Snapshots(
                 new ServerSettings(settings),
+                new MemoryBudget(1L << 30),
                 lastIndex,
                 backend,
                 files,

@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 import org.osgi.service.component.annotations.Activate;
@@ -22,6 +23,11 @@ import org.osgi.service.component.annotations.ServiceScope;
  */
 @Component(service = Environment.class, scope = ServiceScope.PROTOTYPE)
 public final class SystemEnvironment implements Environment {
+    /** There is one heap in a process. */
+    private static final MemoryBudget HEAP =
+            new MemoryBudget(Runtime.getRuntime().maxMemory());
+
+    private final MemoryBudget memory;
     private final InstantSource clock = InstantSource.system();
     private final Ticker ticker = System::nanoTime;
     private final RandomGenerator random = new SecureRandom();
@@ -30,7 +36,14 @@ public final class SystemEnvironment implements Environment {
 
     /** Creates the environment; it holds no resources until it is used. */
     @Activate
-    public SystemEnvironment() {}
+    public SystemEnvironment() {
+        this(HEAP);
+    }
+
+    /** Creates an environment whose members use only this budget, instead of the whole heap. */
+    public SystemEnvironment(MemoryBudget memory) {
+        this.memory = memory;
+    }
 
     @Override
     public InstantSource clock() {
@@ -50,6 +63,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public Disk disk() {
         return disk;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return memory;
     }
 
     @Override

@@ -61,9 +61,7 @@ public final class XodusEngine implements StorageEngine {
 
     private static EnvironmentConfig config(StoreOptions options) {
         var config = new EnvironmentConfig()
-                // Xodus refuses more than the heap, which may be small
-                .setMemoryUsage(
-                        Math.min(options.cacheBytesMax(), Runtime.getRuntime().maxMemory() / 4))
+                .setMemoryUsage(options.cacheBytesMax())
                 // the shared cache is static, and the first store in the process decides its size
                 .setLogCacheShared(false)
                 .setLogCachePageSize(CACHE_PAGE_BYTES)

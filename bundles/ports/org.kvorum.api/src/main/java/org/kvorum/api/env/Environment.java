@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Access to time, randomness, disk and threads. One instance for each member. */
+/** Access to time, randomness, disk, memory and threads. One instance for each member. */
 @ProviderType
 public interface Environment {
     /** Returns the wall clock; it may jump. */
@@ -20,6 +20,9 @@ public interface Environment {
 
     /** Returns the disk. */
     Disk disk();
+
+    /** Returns the budget for the heap; the same for all members of a process. */
+    MemoryBudget memory();
 
     /** Returns whether enough file descriptors are free to keep a connection that was just accepted. Fast enough for event loops. */
     boolean admits(Origin origin);

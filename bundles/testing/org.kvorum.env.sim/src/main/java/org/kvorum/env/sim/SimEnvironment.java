@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 
@@ -24,6 +25,7 @@ public final class SimEnvironment implements Environment {
     private final MemoryDisk disk = new MemoryDisk();
     private final List<SimEventLoop> loops = new ArrayList<>();
     private Duration wallClockOffset = Duration.ZERO;
+    private MemoryBudget memory = new MemoryBudget(1L << 30);
     private long tickerOrigin;
     private double clockRate = 1;
     private ToLongFunction<String> taskNanos = loop -> 0;
@@ -73,6 +75,11 @@ public final class SimEnvironment implements Environment {
     }
 
     @Override
+    public MemoryBudget memory() {
+        return memory;
+    }
+
+    @Override
     public boolean admits(Origin origin) {
         return true;
     }
@@ -83,6 +90,11 @@ public final class SimEnvironment implements Environment {
         loops.add(loop);
         simulation.add(loop);
         return loop;
+    }
+
+    /** Sets the size of the heap, 1 GiB by default. Call it before the process starts. */
+    public void setHeap(long bytes) {
+        memory = new MemoryBudget(bytes);
     }
 
     /** Sets the difference between the wall clock and the virtual time; the monotonic clock does not change. */
@@ -133,6 +145,7 @@ public final class SimEnvironment implements Environment {
     public void kill() {
         loops.forEach(SimEventLoop::kill);
         loops.clear();
+        setHeap(memory.heapBytes());
         disk.forgetProcess();
     }
 
@@ -140,6 +153,7 @@ public final class SimEnvironment implements Environment {
     public void crash() {
         loops.forEach(SimEventLoop::kill);
         loops.clear();
+        setHeap(memory.heapBytes());
         disk.crash(random);
     }
 }
