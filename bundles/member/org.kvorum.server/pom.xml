@@ -30,6 +30,14 @@
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.tls</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>osgi.core</artifactId>
       <scope>provided</scope>

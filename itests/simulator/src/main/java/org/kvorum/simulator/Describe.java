@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import org.kvorum.api.auth.Caller;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 
@@ -18,7 +19,8 @@ final class Describe {
         }
         if (message instanceof Message.InstallSnapshot install) {
             return "snapshot t" + install.term() + " up to "
-                    + install.snapshot().index() + "/t" + install.snapshot().term();
+                    + install.snapshot(Caller.process()).index() + "/t"
+                    + install.snapshot(Caller.process()).term();
         }
         return message.toString();
     }

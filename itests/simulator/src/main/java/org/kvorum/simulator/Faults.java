@@ -256,7 +256,7 @@ final class Faults {
                 machine.member().ifPresent(dice.chance(0.6) ? reader::readBackup : reader::readKeys);
             }
             case BURST -> machine.member().ifPresent(this::burst);
-            case ENGINE_SWITCH -> machine.switchEngine();
+            case ENGINE_SWITCH -> machine.switchEngine(Caller.process());
         }
     }
 
@@ -349,7 +349,7 @@ final class Faults {
     private void transfer() {
         world.leader().flatMap(Machine::member).ifPresent(leader -> {
             var members = leader.members();
-            var unused = leader.moveLeader(dice.oneOf(members).id());
+            var unused = leader.moveLeader(dice.oneOf(members).id(), Caller.process());
         });
     }
 

@@ -48,10 +48,11 @@ final class LongReader {
 
     void readBackup(Member member) {
         long least = member.store().revision();
-        var unused = member.snapshot().thenAccept(image -> world.loop().execute(() -> {
-            var content = ByteBuffer.allocate(Math.toIntExact(image.sizeBytes()));
-            later(() -> readPiece(image, content, least), image::close);
-        }));
+        var unused = member.snapshot(Caller.process())
+                .thenAccept(image -> world.loop().execute(() -> {
+                    var content = ByteBuffer.allocate(Math.toIntExact(image.sizeBytes()));
+                    later(() -> readPiece(image, content, least), image::close);
+                }));
     }
 
     private void readPiece(SnapshotImage image, ByteBuffer content, long least) throws IOException {

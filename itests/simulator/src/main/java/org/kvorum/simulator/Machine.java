@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberSettings;
@@ -106,7 +107,8 @@ final class Machine {
         environment.setTaskTime(this::taskNanos);
         if (scenario.get(Scenario.SMALL_HEAP)) {
             // The data must fit, because nothing would end its alarm.
-            boolean little = scenario.get(Scenario.DATA) == Scenario.Data.SMALL && scenario.get(Scenario.DURABLE_ENGINE);
+            boolean little =
+                    scenario.get(Scenario.DATA) == Scenario.Data.SMALL && scenario.get(Scenario.DURABLE_ENGINE);
             environment.setHeap(little ? 2L << 20 : 64L << 20);
         }
     }
@@ -298,7 +300,7 @@ final class Machine {
 
     /** Starts a defragmentation, if the member serves clients. */
     void defragment() {
-        member().ifPresent(member -> defragmentations.add(member.defragment()));
+        member().ifPresent(member -> defragmentations.add(member.defragment(Caller.process())));
     }
 
     boolean isDefragmenting() {
@@ -311,7 +313,7 @@ final class Machine {
         member().ifPresent(member -> {
             var target = member.storage().engine().equals("memory") ? "bbolt" : "memory";
             trace.add(() -> name + " switches to the engine " + target);
-            var unused = member.switchEngine(target)
+            var unused = member.switchEngine(target, Caller.process())
                     .whenComplete((done, error) -> trace.add(() -> name
                             + (error == null
                                     ? " has switched to the engine " + target

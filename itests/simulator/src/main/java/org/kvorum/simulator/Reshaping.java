@@ -90,7 +90,7 @@ final class Reshaping {
     private void remove(Member leader, MemberInfo gone) {
         world.trace().add(() -> "remove " + nameOf(gone));
         unwanted.add(nameOf(gone));
-        var unused = leader.removeMember(gone.id())
+        var unused = leader.removeMember(gone.id(), Caller.process())
                 .thenRun(() -> world.trace().count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
     }
 
@@ -98,11 +98,12 @@ final class Reshaping {
         int number = ++lastNumber;
         boolean alone = voters(leader) == 1;
         world.trace().add(() -> "add m" + number + (asLearner ? " as a learner" : ""));
-        var unused = leader.addMember(List.of(World.peerUrl(number)), asLearner).thenRun(() -> {
-            if (!asLearner) {
-                grown(alone);
-            }
-        });
+        var unused = leader.addMember(List.of(World.peerUrl(number)), asLearner, Caller.process())
+                .thenRun(() -> {
+                    if (!asLearner) {
+                        grown(alone);
+                    }
+                });
     }
 
     /** Asks the leader to remove the member of a machine; returns whether it is removed. */

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
@@ -240,7 +241,7 @@ final class World {
         new LongReader(this, machine, dice.millis(0, 300)).readBackup(member);
         go(LOOK_INTERVAL);
         long inUse = member.status().dbSizeInUseBytes();
-        var done = member.defragment();
+        var done = member.defragment(Caller.process());
         if (!goUntil(done::isDone, HEALING_MAX) || done.isCompletedExceptionally()) {
             violation("size", machine.name() + " does not defragment when all is well: " + done);
         } else if (inUse + inUse / 2 + FREE_BYTES_MAX < machine.databaseBytes()) {

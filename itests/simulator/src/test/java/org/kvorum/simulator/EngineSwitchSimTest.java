@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
 import org.kvorum.bytes.Bytes;
@@ -84,7 +85,7 @@ final class EngineSwitchSimTest {
             var member = machine.member().orElseThrow();
             var disk = machine.environment().disk();
             disk.cutPowerAfter(changes);
-            var switching = member.switchEngine(other);
+            var switching = member.switchEngine(other, Caller.process());
             while (!disk.isPowerOff() && !switching.isDone()) {
                 put(member);
                 simulation.runUntil(() -> disk.isPowerOff() || switching.isDone(), Duration.ofMillis(1));
@@ -106,8 +107,9 @@ final class EngineSwitchSimTest {
             assertThat(stores()).isEqualTo(engine.equals("memory") ? Set.of() : Set.of("db"));
             // switch there and back, then check again after a restart
             for (int i = 0; i < 2; i++) {
-                var switched =
-                        machine.member().orElseThrow().switchEngine(engine().equals("memory") ? "bbolt" : "memory");
+                var switched = machine.member()
+                        .orElseThrow()
+                        .switchEngine(engine().equals("memory") ? "bbolt" : "memory", Caller.process());
                 put(machine.member().orElseThrow());
                 await(switched::isDone);
                 assertThat(switched).isCompleted();

@@ -3,6 +3,7 @@ package org.kvorum.command;
 
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -35,6 +36,11 @@ public record AlarmRequest(int action, long memberId, int alarm) implements Comm
     @Override
     public int field() {
         return 10;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of();
     }
 
     @Override

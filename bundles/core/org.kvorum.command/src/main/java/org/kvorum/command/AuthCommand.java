@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -20,6 +21,12 @@ public sealed interface AuthCommand extends Command {
     default boolean isNameTooLong() {
         var name = this instanceof UserAdd user ? user.name() : this instanceof RoleAdd role ? role.name() : "";
         return NAME_BYTES_MAX < Bytes.utf8(name).length();
+    }
+
+    /** A permission names keys, but does not use them. */
+    @Override
+    default List<Touch> touches() {
+        return List.of();
     }
 
     /** Enables authentication ({@code AuthEnableRequest}). */

@@ -53,6 +53,11 @@ public record ClusterMemberAttrSet(long memberId, String name, List<String> clie
     }
 
     @Override
+    public List<Touch> touches() {
+        return List.of();
+    }
+
+    @Override
     public void writeTo(WireWriter out) {
         out.varint(1, memberId);
         out.message(2, attributes -> {

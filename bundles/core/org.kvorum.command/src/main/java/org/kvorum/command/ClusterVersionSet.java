@@ -3,6 +3,7 @@ package org.kvorum.command;
 
 import static org.kvorum.bytes.WireReader.BYTES;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -29,6 +30,11 @@ public record ClusterVersionSet(String version) implements Command {
     @Override
     public int field() {
         return 1300;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of();
     }
 
     @Override

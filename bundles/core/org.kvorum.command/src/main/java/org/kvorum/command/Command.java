@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 import org.osgi.annotation.versioning.ProviderType;
@@ -26,6 +27,9 @@ public sealed interface Command
 
     /** Returns the number of the field that holds this kind in {@code InternalRaftRequest}. */
     int field();
+
+    /** Returns every use of keys that the request can make, whichever branch it takes. There is no default, so that no kind of request can leave this out. */
+    List<Touch> touches();
 
     /** Writes the fields of the request, in ascending order. */
     void writeTo(WireWriter out);

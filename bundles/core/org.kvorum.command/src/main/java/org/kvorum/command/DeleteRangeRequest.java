@@ -4,6 +4,7 @@ package org.kvorum.command;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -41,6 +42,12 @@ public record DeleteRangeRequest(Bytes key, Bytes rangeEnd, boolean prevKv) impl
     @Override
     public int field() {
         return 5;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        var delete = new Touch(Touch.Kind.DELETE, range(), 0, null);
+        return prevKv ? List.of(delete, RangeRequest.of(key, rangeEnd).touches().get(0)) : List.of(delete);
     }
 
     @Override

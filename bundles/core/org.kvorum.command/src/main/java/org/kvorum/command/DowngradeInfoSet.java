@@ -4,6 +4,7 @@ package org.kvorum.command;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -33,6 +34,11 @@ public record DowngradeInfoSet(boolean enabled, String version) implements Comma
     @Override
     public int field() {
         return 1302;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of();
     }
 
     @Override

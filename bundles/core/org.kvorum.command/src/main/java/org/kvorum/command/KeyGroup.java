@@ -10,13 +10,16 @@ import org.kvorum.bytes.Bytes;
 public final class KeyGroup {
     private static final int NAMES = 2;
 
+    /** The name of a group is kept in statistics, so only a slash within these bytes counts. */
+    private static final int NAME_BYTES_MAX = 128;
+
     private KeyGroup() {}
 
     /** Returns the name of the group, which is a prefix of the key and shares its memory. */
     public static Bytes of(Bytes key) {
         int end = 0;
         int names = 0;
-        for (int i = 1; i < key.length() && names < NAMES; i++) {
+        for (int i = 1; i < Math.min(key.length(), NAME_BYTES_MAX) && names < NAMES; i++) {
             if (key.at(i) == '/') {
                 names++;
                 end = i + 1;

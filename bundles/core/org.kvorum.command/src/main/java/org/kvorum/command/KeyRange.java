@@ -51,4 +51,17 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         }
         return candidate.compareTo(key) >= 0 && (isOpen() || candidate.compareTo(rangeEnd) < 0);
     }
+
+    /** Returns whether both intervals contain the same key. */
+    public boolean overlaps(KeyRange other) {
+        return (contains(other.key) && !other.isEmpty()) || (other.contains(key) && !isEmpty());
+    }
+
+    /** Returns whether this interval contains the beginning of the other one, and all its keys. */
+    public boolean covers(KeyRange other) {
+        return contains(other.key)
+                && (other.isSingle()
+                        || isOpen()
+                        || (!isSingle() && !other.isOpen() && other.rangeEnd.compareTo(rangeEnd) <= 0));
+    }
 }

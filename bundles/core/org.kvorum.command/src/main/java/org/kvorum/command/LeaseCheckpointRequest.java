@@ -39,6 +39,11 @@ public record LeaseCheckpointRequest(List<LeaseCheckpoint> checkpoints) implemen
     }
 
     @Override
+    public List<Touch> touches() {
+        return List.of();
+    }
+
+    @Override
     public void writeTo(WireWriter out) {
         for (var checkpoint : checkpoints) {
             out.message(1, checkpoint::writeTo);

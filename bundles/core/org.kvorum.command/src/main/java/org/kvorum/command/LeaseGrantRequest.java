@@ -3,6 +3,7 @@ package org.kvorum.command;
 
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -32,6 +33,11 @@ public record LeaseGrantRequest(long ttlSeconds, long id) implements Command {
     @Override
     public int field() {
         return 8;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of();
     }
 
     @Override

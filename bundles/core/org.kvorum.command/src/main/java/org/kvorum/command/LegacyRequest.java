@@ -4,6 +4,7 @@ package org.kvorum.command;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -48,6 +49,11 @@ public record LegacyRequest(long requestId, String method, String path, String v
     @Override
     public int field() {
         return 2;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of();
     }
 
     @Override

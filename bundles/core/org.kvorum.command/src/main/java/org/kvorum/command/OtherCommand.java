@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import java.util.List;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -9,6 +10,11 @@ import org.kvorum.bytes.WireWriter;
  * @param field the field number in {@code InternalRaftRequest}; 0 if the envelope contained no request that this version knows
  */
 public record OtherCommand(int field) implements Command {
+    @Override
+    public List<Touch> touches() {
+        return List.of();
+    }
+
     @Override
     public void writeTo(WireWriter out) {}
 }

@@ -4,6 +4,8 @@ package org.kvorum.command;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -46,6 +48,22 @@ public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boo
     @Override
     public int field() {
         return 4;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        var put = new Touch(Touch.Kind.PUT, KeyRange.single(key), 0, this);
+        if (lease == 0 && !prevKv) {
+            return List.of(put);
+        }
+        var all = new ArrayList<Touch>(3);
+        all.add(put);
+        // The key is deleted together with those of the lease, so the caller must be allowed to end that lease.
+        all.addAll(Touch.ofLease(Touch.Kind.KEEP, lease));
+        if (prevKv) {
+            all.add(Touch.read(put.keys()));
+        }
+        return all;
     }
 
     @Override

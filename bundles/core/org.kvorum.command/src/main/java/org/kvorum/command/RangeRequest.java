@@ -4,6 +4,7 @@ package org.kvorum.command;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -103,6 +104,11 @@ public record RangeRequest(
     @Override
     public int field() {
         return 3;
+    }
+
+    @Override
+    public List<Touch> touches() {
+        return List.of(new Touch(Touch.Kind.READ, range(), 0, this));
     }
 
     @Override

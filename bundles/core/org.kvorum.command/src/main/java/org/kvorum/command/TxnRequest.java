@@ -81,6 +81,35 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
     }
 
     @Override
+    public List<Touch> touches() {
+        var all = new ArrayList<Touch>();
+        addTouches(all);
+        return all;
+    }
+
+    private void addTouches(List<Touch> all) {
+        for (var guard : compare) {
+            all.add(Touch.read(new KeyRange(guard.key(), guard.rangeEnd())));
+        }
+        addTouches(success, all);
+        addTouches(failure, all);
+    }
+
+    private static void addTouches(List<RequestOp> branch, List<Touch> all) {
+        for (var op : branch) {
+            if (op instanceof RequestOp.Range range) {
+                all.addAll(range.request().touches());
+            } else if (op instanceof RequestOp.Put put) {
+                all.addAll(put.request().touches());
+            } else if (op instanceof RequestOp.DeleteRange delete) {
+                all.addAll(delete.request().touches());
+            } else if (op instanceof RequestOp.Txn txn) {
+                txn.request().addTouches(all);
+            }
+        }
+    }
+
+    @Override
     public void writeTo(WireWriter out) {
         compare.forEach(guard -> out.message(1, guard::writeTo));
         success.forEach(op -> out.message(2, op::writeTo));

@@ -1,20 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
+import static org.kvorum.api.auth.Access.ROOT;
+import static org.kvorum.api.auth.Access.USERS;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Setting;
+import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
@@ -28,11 +36,17 @@ final class Console implements WebPages, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
     private static final String DATA = PATH + "/data/";
-    /** Data that show keys or settings without a check of permissions. */
-    private static final Set<String> FOR_ROOT = Set.of("settings", "slow");
+
+    /** The kinds of data. Those for root show keys or settings without a check of permissions. */
+    private static final Map<String, Method> METHODS = Map.of(
+            "cluster", method("Cluster", USERS),
+            "keys", method("Keys", USERS),
+            "locks", method("Locks", USERS),
+            "history", method("History", USERS),
+            "slow", method("SlowRequests", ROOT),
+            "settings", method("Settings", ROOT));
 
     private static final int NOT_FOUND = 404;
-    private static final int FORBIDDEN = 403;
     private static final int UNAUTHORIZED = 401;
 
     private final Member member;
@@ -51,7 +65,11 @@ final class Console implements WebPages, AutoCloseable {
         this.cluster = new ClusterView(member, loop, environment.clock());
         this.keys = new KeyTree(member);
         this.locks = new LockList(member);
-        this.history = new History(surroundings::metrics, loop, environment.clock());
+        this.history = new History(surroundings::metrics, member::usage, loop, environment.clock());
+    }
+
+    private static Method method(String name, org.kvorum.api.auth.Access access) {
+        return new Method("kvorum.Console/" + name, false, access);
     }
 
     @Override
@@ -67,12 +85,7 @@ final class Console implements WebPages, AutoCloseable {
         if (!path.startsWith(DATA)) {
             return CompletableFuture.completedFuture(assets.answer(path.substring(PATH.length()), request));
         }
-        try {
-            return data(path.substring(DATA.length()), request);
-        } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedFuture(
-                    WebResponse.text(400, "malformed parameter: " + e.getMessage() + "\n"));
-        }
+        return data(path.substring(DATA.length()), request);
     }
 
     private CompletionStage<WebResponse> data(String name, WebRequest request) {
@@ -83,32 +96,58 @@ final class Console implements WebPages, AutoCloseable {
         if (name.equals("session")) {
             return CompletableFuture.completedFuture(Access.json(session(caller)));
         }
-        var refusal = FOR_ROOT.contains(name) ? auth.checkRoot(caller) : auth.checkUser(caller);
-        if (refusal != null) {
-            return CompletableFuture.completedFuture(refused(refusal));
+        var method = METHODS.get(name);
+        if (method == null) {
+            return CompletableFuture.completedFuture(WebResponse.text(NOT_FOUND, "no such data\n"));
         }
-        return switch (name) {
-            case "cluster" -> cluster.next(parameter(request, "seen"));
-            case "keys" ->
-                answered(keys.list(
-                        Base64Text.decode(parameter(request, "prefix")),
-                        Base64Text.decode(parameter(request, "after")),
-                        caller));
-            case "locks" -> answered(locks.list(caller));
-            case "history" -> history.after(parameter(request, "after"));
+        var call = new Call(method.path(), false, "", request::remoteAddress);
+        CompletableFuture<WebResponse> answer;
+        try {
+            answer = admitted(name, method, request, caller.in(call));
+        } catch (IllegalArgumentException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        return answer.exceptionally(Console::refused).whenComplete((response, failure) -> {
+            call.responded(response == null ? 0 : response.body().length());
+            call.end();
+        });
+    }
+
+    private CompletableFuture<WebResponse> admitted(String name, Method method, WebRequest request, Caller caller) {
+        if (name.equals("keys")) {
+            return keys.list(
+                            method,
+                            Base64Text.decode(parameter(request, "prefix")),
+                            Base64Text.decode(parameter(request, "after")),
+                            caller)
+                    .thenApply(Access::json);
+        }
+        return member.admit(Request.withoutKeys(method, ""), caller, () -> switch (name) {
+            case "cluster" -> cluster.next(parameter(request, "seen")).toCompletableFuture();
+            case "locks" -> locks.list(method, caller).thenApply(Access::json);
+            case "history" ->
+                history.after(parameter(request, "after"), member.auth().checkRoot(caller) == null)
+                        .toCompletableFuture();
             case "slow" -> CompletableFuture.completedFuture(Access.json(slowRequests()));
-            case "settings" ->
-                CompletableFuture.completedFuture(Access.json(SettingsTable.of(surroundings.settings())));
-            default -> CompletableFuture.completedFuture(WebResponse.text(NOT_FOUND, "no such data\n"));
-        };
+            default -> CompletableFuture.completedFuture(Access.json(SettingsTable.of(surroundings.settings())));
+        });
     }
 
-    private static CompletionStage<WebResponse> answered(CompletionStage<? extends JsonElement> answer) {
-        return answer.thenApply(Access::json);
-    }
-
-    private static WebResponse refused(ErrorCode reason) {
-        return WebResponse.text(reason == ErrorCode.PERMISSION_DENIED ? FORBIDDEN : UNAUTHORIZED, reason.text() + "\n");
+    private static WebResponse refused(Throwable failure) {
+        var cause = RpcException.unwrap(failure);
+        if (cause instanceof IllegalArgumentException) {
+            return WebResponse.text(400, "malformed parameter: " + cause.getMessage() + "\n");
+        }
+        if (!(cause instanceof RequestException refusal)) {
+            throw new CompletionException(cause);
+        }
+        int status =
+                switch (refusal.error()) {
+                    // The page then asks for a login.
+                    case USER_EMPTY, USER_NOT_FOUND, AUTH_OLD_REVISION -> UNAUTHORIZED;
+                    default -> refusal.error().status().httpStatus();
+                };
+        return WebResponse.text(status, refusal.getMessage() + "\n");
     }
 
     /** Tells the page whether it needs a login, and for whom it shows data. */
@@ -116,9 +155,10 @@ final class Console implements WebPages, AutoCloseable {
         var auth = member.auth();
         var session = new JsonObject();
         session.addProperty("authentication", auth.isEnabled());
-        session.addProperty("user", caller.username());
-        session.addProperty("root", auth.checkRoot(caller) == null);
-        session.addProperty("valid", auth.checkUser(caller) == null);
+        boolean valid = auth.checkUser(caller) == null && auth.checkLogin(caller) == null;
+        session.addProperty("user", valid ? caller.username() : "");
+        session.addProperty("root", valid && auth.checkRoot(caller) == null);
+        session.addProperty("valid", valid);
         session.addProperty("gateway", surroundings.settings().get(Setting.ENABLE_GRPC_GATEWAY));
         var pages = new JsonArray();
         surroundings.pages().forEach(page -> {

@@ -6,12 +6,15 @@ import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.web.WebResponse;
 
@@ -24,15 +27,24 @@ final class History implements AutoCloseable {
     private static final int TOP_MAX = 10;
 
     private final Supplier<MetricsSnapshot> metrics;
+    private final Supplier<List<Usage>> usage;
     private final EventLoop loop;
     private final InstantSource clock;
-    /** The pages that wait, by the time of their last sample. */
-    private final WaitingPages<Long> waiting;
+    private final WaitingPages<Reader> waiting;
 
     // the following state is used on the loop only
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable Readings last;
     private JsonObject top = new JsonObject();
+    private List<Usage> lastUsage = List.of();
+
+    /**
+     * A page that waits.
+     *
+     * @param seen the time of its last sample
+     * @param names whether it may see the names of all users and prefixes
+     */
+    private record Reader(long seen, boolean names) {}
 
     /** The values at one time, in the order of {@link Series#ALL}. */
     private static final class Sample {
@@ -47,8 +59,9 @@ final class History implements AutoCloseable {
         }
     }
 
-    History(Supplier<MetricsSnapshot> metrics, EventLoop loop, InstantSource clock) {
+    History(Supplier<MetricsSnapshot> metrics, Supplier<List<Usage>> usage, EventLoop loop, InstantSource clock) {
         this.metrics = metrics;
+        this.usage = usage;
         this.loop = loop;
         this.clock = clock;
         this.waiting = new WaitingPages<>(loop, this::since);
@@ -59,34 +72,54 @@ final class History implements AutoCloseable {
         var now = new Readings(clock.millis(), metrics.get());
         var before = last;
         last = now;
+        var usageBefore = lastUsage;
+        lastUsage = usage.get();
         if (before != null && now.millis() > before.millis()) {
             samples.add(new Sample(before, now));
             if (samples.size() > SAMPLES_MAX) {
                 samples.remove();
             }
             top = new JsonObject();
-            top.add("prefixes", now.top(before, "kvorum_prefix_requests_total", "prefix", TOP_MAX));
-            top.add("users", now.top(before, "kvorum_user_requests_total", "user", TOP_MAX));
+            top.add("prefixes", top(false, usageBefore, now.millis() - before.millis()));
+            top.add("users", top(true, usageBefore, now.millis() - before.millis()));
             answerPages();
         }
         loop.schedule(INTERVAL, this::sample);
+    }
+
+    /** Returns the users or prefixes with the highest rates. */
+    private JsonArray top(boolean ofUsers, List<Usage> before, long millis) {
+        var list = new JsonArray();
+        lastUsage.stream()
+                .map(now -> now.since(before))
+                .filter(used -> used.ofUser() == ofUsers && used.requests() > 0)
+                .sorted(Comparator.comparingLong(Usage::requests).reversed())
+                .limit(TOP_MAX)
+                .forEach(used -> {
+                    var shown = new JsonObject();
+                    shown.addProperty("name", used.name());
+                    shown.addProperty("rate", used.requests() * 1000.0 / millis);
+                    list.add(shown);
+                });
+        return list;
     }
 
     /**
      * Returns all samples after a time, as soon as there is one.
      *
      * @param after milliseconds since 1970; empty for all samples, even if there is none
+     * @param names whether the client may see the names of all users and prefixes
      * @throws IllegalArgumentException if it is not a number
      */
-    CompletionStage<WebResponse> after(String after) {
+    CompletionStage<WebResponse> after(String after, boolean names) {
         var answer = new CompletableFuture<WebResponse>();
         if (after.isEmpty()) {
-            loop.execute(() -> answer.complete(Access.json(since(0))));
+            loop.execute(() -> answer.complete(Access.json(since(new Reader(0, names)))));
             return answer;
         }
         long seen = Long.parseLong(after);
         loop.execute(() -> {
-            waiting.add(seen, answer);
+            waiting.add(new Reader(seen, names), answer);
             answerPages();
         });
         return answer;
@@ -94,10 +127,11 @@ final class History implements AutoCloseable {
 
     private void answerPages() {
         var newest = samples.peekLast();
-        waiting.answer(seen -> newest != null && newest.time > seen);
+        waiting.answer(reader -> newest != null && newest.time > reader.seen);
     }
 
-    private JsonObject since(long time) {
+    private JsonObject since(Reader reader) {
+        long time = reader.seen;
         var times = new JsonArray();
         var values = new JsonObject();
         for (int i = 0; i < Series.ALL.size(); i++) {
@@ -117,7 +151,7 @@ final class History implements AutoCloseable {
         var all = new JsonObject();
         all.add("times", times);
         all.add("values", values);
-        all.add("top", top);
+        all.add("top", reader.names ? top : new JsonObject());
         return all;
     }
 

@@ -9,13 +9,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.Permission;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestText;
+import org.kvorum.command.Touch;
 
 /**
  * Shows the keys as a tree, with a slash between the levels. Jumps from one entry of a level to the next one, and takes the number of keys below it from the
@@ -39,13 +44,17 @@ final class KeyTree {
      * @param after where the previous page ended; empty for the first page
      * @throws IllegalArgumentException if that is not in this level
      */
-    CompletableFuture<JsonElement> list(Bytes prefix, Bytes after, Caller caller) {
+    CompletableFuture<JsonElement> list(Method method, Bytes prefix, Bytes after, Caller caller) {
         // the permission is checked for the prefix only
         if (!after.isEmpty() && !after.startsWith(prefix)) {
             throw new IllegalArgumentException("the page begins outside of its level");
         }
-        boolean allowed = member.auth().checkRead(caller, KeyRange.prefix(prefix)) == null;
-        return member.offload(() -> allowed ? level(prefix, after) : permitted(prefix, caller));
+        var whole = KeyRange.prefix(prefix);
+        var refusal = member.auth().checkRead(caller, whole);
+        boolean partly = refusal == ErrorCode.PERMISSION_DENIED;
+        var ranges = partly ? permitted(prefix, caller) : List.of(whole);
+        var request = new Request(method, ranges.stream().map(Touch::read).toList(), () -> RequestText.of(whole));
+        return member.admit(request, caller, () -> member.offload(() -> partly ? part(ranges) : level(prefix, after)));
     }
 
     private JsonObject level(Bytes prefix, Bytes after) {
@@ -127,17 +136,21 @@ final class KeyTree {
     }
 
     /** Returns the ranges below the prefix that the user may read, when that is not all of it. */
-    private JsonObject permitted(Bytes prefix, Caller caller) {
+    private List<KeyRange> permitted(Bytes prefix, Caller caller) {
         var auth = member.auth();
-        var entries = new JsonArray();
-        auth.rolesOf(caller.username()).orElse(List.of()).stream()
+        return auth.rolesOf(caller.username()).orElse(List.of()).stream()
                 .flatMap(role -> auth.permissionsOf(role).stream().flatMap(List::stream))
-                .filter(permission -> permission.type() != Permission.WRITE)
+                .filter(permission ->
+                        permission.type() == Permission.READ || permission.type() == Permission.READ_WRITE)
                 .map(Permission::keys)
                 .filter(keys -> keys.key().startsWith(prefix))
                 .distinct()
-                .flatMap(this::readable)
-                .forEach(entries::add);
+                .toList();
+    }
+
+    private JsonObject part(List<KeyRange> ranges) {
+        var entries = new JsonArray();
+        ranges.stream().flatMap(this::readable).forEach(entries::add);
         var page = new JsonObject();
         page.add("entries", entries);
         page.addProperty("partly", true);

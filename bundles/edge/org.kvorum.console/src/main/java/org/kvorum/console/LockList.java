@@ -13,10 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.Touch;
 
 /**
  * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease; the oldest key is the holder, the others
@@ -35,8 +38,15 @@ final class LockList {
         this.member = member;
     }
 
-    CompletableFuture<JsonElement> list(Caller caller) {
-        return member.offload(() -> find(caller)).thenCompose(this::withTimes);
+    /** The keys are known only after the search, so they pass the admission then. */
+    CompletableFuture<JsonElement> list(Method method, Caller caller) {
+        return member.offload(() -> find(caller)).thenCompose(locks -> {
+            var keys = locks.values().stream()
+                    .flatMap(List::stream)
+                    .map(pair -> Touch.read(KeyRange.single(pair.key())))
+                    .toList();
+            return member.admit(new Request(method, keys, () -> ""), caller, () -> withTimes(locks));
+        });
     }
 
     private Map<Bytes, List<KeyValue>> find(Caller caller) {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,34 +93,5 @@ final class Readings {
             }
         }
         return sums;
-    }
-
-    /** Returns the labels with the highest rates since then. */
-    JsonArray top(Readings before, String name, String label, int max) {
-        var old = new HashMap<String, Double>();
-        before.samples(name).forEach(sample -> old.merge(label(sample, label), number(sample), Double::sum));
-        var rates = new HashMap<String, Double>();
-        samples(name).forEach(sample -> rates.merge(label(sample, label), number(sample), Double::sum));
-        rates.replaceAll((key, value) -> (value - old.getOrDefault(key, 0.0)) * MILLIS / (millis - before.millis));
-        var top = new JsonArray();
-        rates.entrySet().stream()
-                .filter(entry -> entry.getValue() > 0)
-                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-                .limit(max)
-                .forEach(entry -> {
-                    var shown = new JsonObject();
-                    shown.addProperty("name", entry.getKey());
-                    shown.addProperty("rate", entry.getValue());
-                    top.add(shown);
-                });
-        return top;
-    }
-
-    private static String label(Sample sample, String name) {
-        return sample.labels().getOrDefault(name, "");
-    }
-
-    private static double number(Sample sample) {
-        return sample instanceof Sample.Value value ? value.value() : 0;
     }
 }

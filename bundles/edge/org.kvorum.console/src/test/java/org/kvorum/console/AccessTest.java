@@ -22,6 +22,11 @@ final class AccessTest {
 
     private record Request(Map<String, String> headers, boolean isLocal) implements WebRequest {
         @Override
+        public String remoteAddress() {
+            return "127.0.0.1:1";
+        }
+
+        @Override
         public String method() {
             return "GET";
         }

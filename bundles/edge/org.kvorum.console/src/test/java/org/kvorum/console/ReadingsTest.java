@@ -33,7 +33,6 @@ final class ReadingsTest {
         var before = readings(1_000, type, new Sample.Value(Map.of("a", "1"), 5));
         var now = readings(3_000, type, new Sample.Value(Map.of("a", "1"), 15), new Sample.Value(Map.of("a", "2"), 10));
         assertThat(now.rate(before, "x")).isEqualTo(10);
-        assertThat(now.top(before, "x", "a", 1)).hasToString("[{\"name\":\"1\",\"rate\":5.0}]");
     }
 
     @Test

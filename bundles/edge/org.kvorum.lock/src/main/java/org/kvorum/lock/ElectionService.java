@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -31,14 +32,14 @@ public final class ElectionService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                UnaryMethod.of("Campaign", this::client, ElectionService::campaign),
-                UnaryMethod.of("Proclaim", this::client, (request, client, end) -> proclaim(request, client)),
-                UnaryMethod.of("Leader", this::client, (request, client, end) -> leader(request, client)),
+                UnaryMethod.of(Method.CAMPAIGN, this::client, ElectionService::campaign),
+                UnaryMethod.of(Method.PROCLAIM, this::client, (request, client, end) -> proclaim(request, client)),
+                UnaryMethod.of(Method.LEADER, this::client, (request, client, end) -> leader(request, client)),
                 new RpcMethod.ServerStreaming(
-                        "Observe",
+                        Method.OBSERVE.name(),
                         Access.CHECKED_BY_METHOD,
                         (context, responses) -> new Observer(client(context), responses)),
-                UnaryMethod.of("Resign", this::client, (request, client, end) -> resign(request, client)));
+                UnaryMethod.of(Method.RESIGN, this::client, (request, client, end) -> resign(request, client)));
     }
 
     private LocalClient client(RpcContext context) {

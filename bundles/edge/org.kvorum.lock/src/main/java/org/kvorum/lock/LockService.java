@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -32,8 +33,8 @@ public final class LockService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                UnaryMethod.of("Lock", this::client, LockService::lock),
-                UnaryMethod.of("Unlock", this::client, (request, client, end) -> unlock(request, client)));
+                UnaryMethod.of(Method.LOCK, this::client, LockService::lock),
+                UnaryMethod.of(Method.UNLOCK, this::client, (request, client, end) -> unlock(request, client)));
     }
 
     private LocalClient client(RpcContext context) {

@@ -2,6 +2,7 @@
 package org.kvorum.lock;
 
 import java.util.concurrent.CompletionException;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcException;
@@ -35,7 +36,10 @@ final class RpcFailures {
             return ready;
         }
         if (failure instanceof RequestException refused) {
-            return unknown(refused.error().text());
+            // etcd has no limits, and clients should see that they may try again.
+            return refused.error() == ErrorCode.LIMIT_REACHED
+                    ? RpcException.of(refused)
+                    : unknown(refused.error().text());
         }
         var message = failure.getMessage();
         return unknown(message == null ? failure.toString() : message);

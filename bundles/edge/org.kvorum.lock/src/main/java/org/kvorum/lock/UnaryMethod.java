@@ -4,6 +4,7 @@ package org.kvorum.lock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.kvorum.api.auth.Access;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
@@ -15,8 +16,8 @@ interface UnaryMethod {
     /** Starts a call. */
     CompletableFuture<Bytes> to(Bytes request, LocalClient client, CallEnd end);
 
-    static RpcMethod of(String name, Function<RpcContext, LocalClient> clients, UnaryMethod method) {
-        return new RpcMethod.Unary(name, Access.CHECKED_BY_METHOD, (context, request, reply) -> {
+    static RpcMethod of(Method facts, Function<RpcContext, LocalClient> clients, UnaryMethod method) {
+        return new RpcMethod.Unary(facts.name(), Access.CHECKED_BY_METHOD, (context, request, reply) -> {
             CompletableFuture<Bytes> answer;
             try {
                 answer = method.to(request, clients.apply(context), new CallEnd(context));

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.auth.AuthStore;
@@ -22,6 +24,7 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.BackendOptions;
@@ -30,6 +33,7 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.LeaseGrantRequest;
@@ -175,13 +179,19 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<String> authenticate(String username, String password) {
+    public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<String> hashPassword(String password) {
-        throw new UnsupportedOperationException();
+    public CompletableFuture<ApplyResult> proposeWithPassword(
+            String password, Function<String, AuthCommand> command, Caller caller) {
+        return propose(command.apply(""), caller);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
     }
 
     @Override
@@ -215,7 +225,7 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Void> defragment() {
+    public CompletableFuture<Void> defragment(Caller caller) {
         throw new UnsupportedOperationException();
     }
 
@@ -225,17 +235,17 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner) {
+    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> removeMember(long id) {
+    public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls) {
+    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
@@ -245,17 +255,17 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Void> moveLeader(long transferee) {
+    public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<String> downgrade(DowngradeAction action, String version) {
+    public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<SnapshotImage> snapshot() {
+    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
         throw new UnsupportedOperationException();
     }
 }

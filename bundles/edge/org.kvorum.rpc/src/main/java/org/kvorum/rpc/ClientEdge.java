@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget.Share;
@@ -18,8 +15,6 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.rpc.audit.AuditLog;
-import org.kvorum.rpc.audit.AuditPolicy;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.call.Mounts;
@@ -27,8 +22,6 @@ import org.kvorum.rpc.call.SlowCalls;
 import org.kvorum.rpc.grpc.GrpcMethods;
 import org.kvorum.rpc.http.HttpEndpoints;
 import org.kvorum.rpc.http.PageMounts;
-import org.kvorum.rpc.limits.Accounts;
-import org.kvorum.rpc.limits.LimitsFile;
 import org.kvorum.rpc.net.EventLoops;
 import org.kvorum.rpc.service.AuthService;
 import org.kvorum.rpc.service.ClusterService;
@@ -38,7 +31,6 @@ import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.MaintenanceService;
 import org.kvorum.rpc.service.WatchService;
 import org.kvorum.rpc.service.WatchTimes;
-import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +45,6 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     private final CompletableFuture<Void> ready;
     private final LongAnswers longAnswers;
-    private final Accounts accounts;
-    private final LimitsFile limits;
-    private final @Nullable AuditLog audit;
     private final MemberGate gate;
     private final GrpcMethods methods;
     private final ClientPorts ports;
@@ -78,21 +67,17 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             EventLoops loops) {
         this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS));
         this.ports = new ClientPorts(settings, environment, metrics, loops);
-        this.audit = audit(settings, environment, metrics);
-        this.accounts = new Accounts(member, metrics, environment.ticker());
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
         this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
-        this.limits = new LimitsFile(accounts::limit, loop, environment.clock());
-        this.gate = new MemberGate(member, metrics, loop, settings.electionTimeout(), accounts, audit);
+        this.gate = new MemberGate(member, metrics, loop, settings.electionTimeout());
         this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker());
         this.methods = new GrpcMethods(mounts, gate, slowCalls, longAnswers, environment.ticker());
         this.localChannel = new LocalChannel(methods);
         if (settings.timesCalls()) {
             mounts.timeCalls();
         }
-        services(member, settings, environment, accounts, metrics).forEach(mounts::mount);
+        services(member, settings, environment, metrics).forEach(mounts::mount);
         try {
-            limits.open(settings.limitsFile());
             var http = new HttpEndpoints(
                     member,
                     metrics,
@@ -144,7 +129,6 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     /** Applies the settings that can change at run time. */
     void reconfigure(EdgeSettings settings) {
         slowCalls.threshold(settings.warningDuration());
-        limits.change(settings.limitsFile());
     }
 
     @Override
@@ -157,32 +141,16 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         longAnswers.close();
         loop.close();
         scrapes.close();
-        if (audit != null) {
-            audit.close();
-        }
     }
 
-    private List<RpcService> services(
-            Member member, EdgeSettings settings, Environment environment, Accounts accounts, Metrics metrics) {
+    private List<RpcService> services(Member member, EdgeSettings settings, Environment environment, Metrics metrics) {
         return List.of(
                 new KvService(member, settings.txnOpsMax(), settings.requestBytesMax()),
-                new WatchService(member, accounts, new WatchTimes(metrics, environment.ticker())),
+                new WatchService(member, new WatchTimes(metrics, environment.ticker())),
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),
                 new AuthService(member),
                 new HealthService(() -> member.fault().isEmpty(), loop));
-    }
-
-    private static @Nullable AuditLog audit(EdgeSettings settings, Environment environment, Metrics metrics) {
-        if (settings.auditLog().isEmpty()) {
-            return null;
-        }
-        try {
-            return new AuditLog(settings.auditLog(), AuditPolicy.parse(settings.auditPolicy()), metrics, environment);
-        } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "cannot write the audit log " + settings.auditLog() + ": " + FileFailure.reason(e), e);
-        }
     }
 }

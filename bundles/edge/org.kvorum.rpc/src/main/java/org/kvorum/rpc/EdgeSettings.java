@@ -23,8 +23,6 @@ import org.kvorum.rpc.net.ListenUrl;
  * @param hostWhitelist the hosts that requests may name
  * @param limits the limits of gRPC connections
  * @param security TLS for clients
- * @param auditLog the file of the audit log; empty for none
- * @param auditPolicy what the audit log contains
  * @param sharesPorts whether other processes may listen at the same ports
  * @param timesCalls whether the duration of all calls is measured
  * @param profiles whether clients may read profiles of this process
@@ -42,9 +40,6 @@ record EdgeSettings(
         List<String> hostWhitelist,
         GrpcLimits limits,
         ClientSecurity security,
-        String auditLog,
-        String auditPolicy,
-        String limitsFile,
         boolean sharesPorts,
         boolean timesCalls,
         boolean profiles) {
@@ -72,9 +67,6 @@ record EdgeSettings(
                         settings.get(Setting.GRPC_KEEPALIVE_INTERVAL),
                         settings.get(Setting.GRPC_KEEPALIVE_TIMEOUT)),
                 ClientSecurity.of(settings),
-                settings.get(Setting.AUDIT_LOG),
-                settings.get(Setting.AUDIT_POLICY),
-                settings.get(Setting.LIMITS_FILE),
                 settings.get(Setting.SOCKET_REUSE_PORT),
                 settings.get(Setting.METRICS).equals("extensive"),
                 settings.get(Setting.ENABLE_PPROF));

@@ -128,8 +128,8 @@ final class LocalCalls extends HandlerRegistry {
         }
 
         @Override
-        public String certificateUser() {
-            return "";
+        public @Nullable String certificateUser() {
+            return null;
         }
 
         @Override

@@ -67,7 +67,6 @@ final class EdgeFixture implements AutoCloseable {
                 "grpc-keepalive-timeout", "20000000000"));
         values.putAll(Map.of(
                 "data-dir", "absent",
-                "audit-log", "",
                 "cert-file", "",
                 "key-file", "",
                 "trusted-ca-file", "",
@@ -83,10 +82,6 @@ final class EdgeFixture implements AutoCloseable {
                 "false",
                 "self-signed-cert-validity",
                 "1",
-                "audit-policy",
-                "all",
-                "limits-file",
-                "",
                 "tls-provider",
                 "boringssl"));
         values.putAll(Map.of("socket-reuse-port", "false", "metrics", "basic", "enable-pprof", "false"));

@@ -34,6 +34,7 @@ import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.apply.CommandExecution;
@@ -115,6 +116,7 @@ final class MemberAssembly {
 
     final StateMachine state;
     final Permissions permissions;
+    final Admission admission;
     final Logins logins;
     final WatchHub hub;
     final Quota quota;
@@ -178,6 +180,8 @@ final class MemberAssembly {
         this.state = newStateMachine();
         this.v2Keys = new V2Keys(options, state.membership());
         this.permissions = new Permissions(state.auth(), state.lessor());
+        this.admission = kept.keep(new Admission(
+                permissions, state.store(), reads::linearizable, options.config(), environment, parts.metrics()));
         this.logins = new Logins(
                 state.auth(),
                 reads::linearizable,
@@ -386,6 +390,7 @@ final class MemberAssembly {
         close(opened.wal(), "failed to close the write-ahead log");
         close(opened.lock(), "failed to unlock the data directory");
         unanswered.end();
+        close(admission, "failed to close the audit log");
     }
 
     private static void close(AutoCloseable closeable, String message) {

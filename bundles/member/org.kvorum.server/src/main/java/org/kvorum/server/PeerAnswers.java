@@ -2,17 +2,19 @@
 package org.kvorum.server;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
+import org.kvorum.command.RequestText;
 import org.kvorum.server.cluster.ClusterVersions;
 
 /** Answers requests of other members. */
@@ -62,9 +64,12 @@ final class PeerAnswers implements PeerService {
         }
         // This member may not have applied the login yet.
         return member.reads.linearizable().thenCompose(read -> {
-            return auth.checkRoot(auth.identify(token, "")) == null
-                    ? member.promotion.promoteForPeer(memberId)
-                    : CompletableFuture.completedFuture(new PromoteReply.Failed());
+            var request = Request.withoutKeys(Method.MEMBER_PROMOTE, RequestText.member(memberId));
+            return member.admission
+                    .run(request, auth.identify(token, ""), false, caller -> member.promotion
+                            .promoteForPeer(memberId)
+                            .toCompletableFuture())
+                    .exceptionally(refusal -> new PromoteReply.Failed());
         });
     }
 

@@ -76,39 +76,31 @@ final class Reads {
             return read.get();
         }
         long revision = auth.revision();
-        // Identify the user again, as etcd does after the wait for the leader: any change of a role meanwhile makes the
-        // first login look outdated.
-        boolean outdated = caller.kind() == Caller.Kind.USER && caller.authRevision() < revision;
-        require(member.permissions.check(
-                request, outdated ? auth.identify(caller.token(), caller.username()) : caller));
+        // The admission may be long ago. Identify the user again, as etcd does after the wait for the leader.
+        require(member.permissions.check(request.touches(), member.permissions.renewed(caller)));
         var result = read.get();
         require(auth.revision() == revision ? null : ErrorCode.AUTH_OLD_REVISION);
         return result;
     }
 
-    /** Looks up a lease; its keys only for callers who may read them. */
+    /** Looks up a lease; the leader may know keys that the admission has not seen. */
     CompletableFuture<Lessor.LeaseInfo> lease(long id, boolean keys, Caller caller) {
-        return unless(member.state.auth().checkUser(caller), () -> member.leaseKeeping.timeToLive(id, keys))
-                .thenApply(lease -> {
-                    require(member.permissions.checkReads(lease.keys(), caller));
-                    return lease;
-                });
+        return unless(null, () -> member.leaseKeeping.timeToLive(id, keys)).thenApply(lease -> {
+            require(member.permissions.checkReads(lease.keys(), caller));
+            return lease;
+        });
     }
 
-    /** Renews a lease, if the caller may write its keys. */
-    CompletableFuture<Long> renewLease(long id, Caller caller) {
-        var refusal = member.state.auth().checkUser(caller);
-        return unless(
-                refusal == null ? member.permissions.checkLease(id, caller) : refusal,
-                () -> member.leaseKeeping.renew(id));
+    CompletableFuture<Long> renewLease(long id) {
+        return unless(null, () -> member.leaseKeeping.renew(id));
     }
 
     /** Returns the ids of all leases, if the caller may read their keys. */
     CompletableFuture<List<Long>> leaseIds(Caller caller) {
         var lessor = member.state.lessor();
-        var refusal = member.state.auth().checkUser(caller);
+        ErrorCode refusal = null;
         var ids = lessor.leases();
-        if (refusal == null && member.state.auth().checkRoot(caller) != null) {
+        if (member.state.auth().checkRoot(caller) != null) {
             refusal = member.permissions.checkReads(
                     ids.stream()
                             .flatMap(id -> lessor.lookup(id).stream())

@@ -10,6 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
@@ -27,16 +29,24 @@ import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StorageState;
+import org.kvorum.api.member.Usage;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.watch.WatchHub;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestText;
+import org.kvorum.command.Touch;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftStatus;
@@ -51,11 +61,13 @@ public final class RunningMember implements Member, AutoCloseable {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final List<Touch> ALL_KEYS = List.of(Touch.read(KeyRange.prefix(Bytes.EMPTY)));
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
 
     private final MemberAssembly parts;
     private final ServerSettings options;
     private final MemberMetrics metrics;
+    private final WatchHub watches;
     private @Nullable AutoCompactor compactor;
 
     /**
@@ -67,6 +79,7 @@ public final class RunningMember implements Member, AutoCloseable {
     RunningMember(Parts parts, KeptOpen kept, ServerSettings options, Consumer<Throwable> failure) {
         this.parts = new MemberAssembly(parts, kept, options, failure);
         this.options = options;
+        this.watches = this.parts.admission.guard(this.parts.hub);
         this.metrics = new MemberMetrics(parts.metrics(), this, options);
     }
 
@@ -134,6 +147,7 @@ public final class RunningMember implements Member, AutoCloseable {
     public synchronized void reconfigure(MemberSettings next) {
         var before = options.config();
         options.renew(next);
+        parts.admission.reconfigure(next);
         boolean compaction = Stream.of(Setting.AUTO_COMPACTION_MODE, Setting.AUTO_COMPACTION_RETENTION)
                 .anyMatch(setting -> !before.get(setting).equals(next.get(setting)));
         if (compaction && compactor != null && !parts.closed.get()) {
@@ -179,19 +193,58 @@ public final class RunningMember implements Member, AutoCloseable {
     // ------------------------------------------------------------ requests
 
     @Override
+    public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return parts.admission.run(request, caller, false, permitted -> action.get());
+    }
+
+    /** Admits a request without keys. Its answer fails when the member stops. */
+    private <T> CompletableFuture<T> admit(
+            Method method, String text, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return admit(Request.withoutKeys(method, text), caller, () -> parts.unanswered.keep(action.get()));
+    }
+
+    /** Admits a change that is no command. */
+    private <T> CompletableFuture<T> change(
+            Method method, String text, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return admit(method, text, caller, () -> parts.writes.unlessRefused(action));
+    }
+
+    @Override
+    public List<Usage> usage() {
+        return parts.admission.usage();
+    }
+
+    @Override
     public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
-        return parts.writes.propose(command, caller);
+        return parts.admission.run(
+                Request.of(command), caller, true, permitted -> parts.writes.propose(command, permitted));
+    }
+
+    @Override
+    public CompletableFuture<ApplyResult> proposeWithPassword(
+            String password, Function<String, AuthCommand> command, Caller caller) {
+        return parts.admission.run(Request.of(command.apply("")), caller, true, permitted -> parts.unanswered
+                .keep(parts.logins.hash(password, caller))
+                .thenCompose(hash -> parts.writes.propose(command.apply(hash), permitted)));
     }
 
     @Override
     public CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
-        return parts.reads.range(request, caller);
+        return parts.admission.run(
+                Request.of(request),
+                caller,
+                !request.serializable(),
+                permitted -> parts.reads.range(request, permitted));
     }
 
     @Override
     public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
         return Transactions.isReadOnly(request)
-                ? parts.reads.txn(request, caller)
+                ? parts.admission.run(
+                        Request.of(request),
+                        caller,
+                        !Transactions.isSerializable(request),
+                        permitted -> parts.reads.txn(request, permitted))
                 : propose(request, caller).thenApply(result -> ((ApplyResult.Kv) result).result());
     }
 
@@ -202,34 +255,39 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public CompletableFuture<Long> renewLease(long id, Caller caller) {
-        return parts.unanswered.keep(parts.reads.renewLease(id, caller));
+        var request =
+                new Request(Method.LEASE_KEEP_ALIVE, Touch.ofLease(Touch.Kind.KEEP, id), () -> RequestText.lease(id));
+        return admit(request, caller, () -> parts.unanswered.keep(parts.reads.renewLease(id)));
     }
 
     @Override
     public CompletableFuture<Lessor.LeaseInfo> leaseTimeToLive(long id, boolean keys, Caller caller) {
-        return parts.unanswered.keep(parts.reads.lease(id, keys, caller));
+        var request = new Request(
+                Method.LEASE_TIME_TO_LIVE,
+                keys ? Touch.ofLease(Touch.Kind.READ, id) : List.of(),
+                () -> RequestText.lease(id));
+        return admit(request, caller, () -> parts.unanswered.keep(parts.reads.lease(id, keys, caller)));
     }
 
     @Override
     public CompletableFuture<List<Long>> leaseIds(Caller caller) {
-        return parts.reads.leaseIds(caller);
+        return admit(Method.LEASE_LEASES, "", caller, () -> parts.reads.leaseIds(caller));
     }
 
     @Override
-    public CompletableFuture<String> authenticate(String username, String password) {
-        return parts.writes.admit(() -> parts.logins.authenticate(username, password));
+    public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
+        return change(
+                Method.AUTHENTICATE,
+                RequestText.text("name", username),
+                caller,
+                () -> parts.logins.authenticate(username, password, caller));
     }
 
     @Override
-    public CompletableFuture<String> hashPassword(String password) {
-        return parts.unanswered.keep(parts.logins.hash(password));
-    }
-
-    @Override
-    public CompletableFuture<Void> defragment() {
+    public CompletableFuture<Void> defragment(Caller caller) {
         // A defragmentation moves only some pages. Read all records first, so that it does not succeed on damaged data.
-        return parts.unanswered.keep(
-                parts.offload(() -> store().hash()).thenCompose(read -> parts.defragmentation.run()));
+        return admit(Method.DEFRAGMENT, "", caller, () -> parts.offload(() -> store().hash())
+                .thenCompose(read -> parts.defragmentation.run()));
     }
 
     @Override
@@ -238,48 +296,74 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Void> switchEngine(String engine) {
-        return parts.isOver()
-                ? CompletableFuture.failedFuture(new RequestException(ErrorCode.STOPPED))
-                : parts.unanswered.keep(parts.engineSwitch.to(engine));
+    public CompletableFuture<Void> switchEngine(String engine, Caller caller) {
+        return admit(
+                Method.SWITCH_ENGINE,
+                RequestText.text("engine", engine),
+                caller,
+                () -> parts.isOver()
+                        ? CompletableFuture.failedFuture(new RequestException(ErrorCode.STOPPED))
+                        : parts.engineSwitch.to(engine));
     }
 
     @Override
-    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner) {
-        return parts.writes.admit(() -> parts.reconfiguration.add(peerUrls, learner));
+    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller) {
+        return change(
+                Method.MEMBER_ADD,
+                text(peerUrls) + "learner:" + learner,
+                caller,
+                () -> parts.reconfiguration.add(peerUrls, learner));
     }
 
     @Override
-    public CompletableFuture<MemberChange> removeMember(long id) {
-        return parts.writes.admit(() -> parts.reconfiguration.remove(id));
+    public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
+        return change(Method.MEMBER_REMOVE, RequestText.member(id), caller, () -> parts.reconfiguration.remove(id));
     }
 
     @Override
-    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls) {
-        return parts.writes.admit(() -> parts.reconfiguration.update(id, peerUrls));
+    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller) {
+        return change(
+                Method.MEMBER_UPDATE,
+                RequestText.member(id) + text(peerUrls),
+                caller,
+                () -> parts.reconfiguration.update(id, peerUrls));
+    }
+
+    private static String text(List<String> peerUrls) {
+        return RequestText.text("peer_urls", String.join(",", peerUrls));
     }
 
     @Override
     public CompletableFuture<MemberChange> promoteMember(long id, Caller caller) {
-        return parts.writes.admit(() -> parts.promotion.promote(id, caller.token()));
+        return change(
+                Method.MEMBER_PROMOTE,
+                RequestText.member(id),
+                caller,
+                () -> parts.promotion.promote(id, caller.token()));
     }
 
     @Override
-    public CompletableFuture<Void> moveLeader(long transferee) {
-        return parts.unanswered.keep(parts.handover.to(transferee));
+    public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
+        return admit(Method.MOVE_LEADER, RequestText.member(transferee), caller, () -> parts.handover.to(transferee));
     }
 
     @Override
-    public CompletableFuture<String> downgrade(DowngradeAction action, String version) {
-        return parts.writes.admit(() -> parts.downgrades.run(action, version).thenApply(clusterVersion -> {
-            parts.clusterVersions.hasten();
-            return clusterVersion;
-        }));
+    public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
+        var text = "action:" + action + " " + RequestText.text("version", version);
+        return change(Method.DOWNGRADE, text, caller, () -> parts.downgrades
+                .run(action, version)
+                .thenApply(clusterVersion -> {
+                    parts.clusterVersions.hasten();
+                    return clusterVersion;
+                }));
     }
 
     @Override
-    public CompletableFuture<SnapshotImage> snapshot() {
-        return parts.unanswered.keep(parts.databaseImages.take().thenApply(DatabaseImages.Image::image));
+    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
+        return admit(
+                new Request(Method.SNAPSHOT, ALL_KEYS, () -> ""),
+                caller,
+                () -> parts.unanswered.keep(parts.databaseImages.take().thenApply(DatabaseImages.Image::image)));
     }
 
     @Override
@@ -288,8 +372,9 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<List<Entry>> raftLog(long fromIndex, int countMax) {
-        return parts.unanswered.keep(parts.consensus.entries(fromIndex, countMax));
+    public CompletableFuture<List<Entry>> raftLog(long fromIndex, int countMax, Caller caller) {
+        var request = new Request(Method.RAFT_LOG, ALL_KEYS, () -> "index:" + fromIndex + " count:" + countMax);
+        return admit(request, caller, () -> parts.unanswered.keep(parts.consensus.entries(fromIndex, countMax)));
     }
 
     @Override
@@ -376,7 +461,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     @Override
     public WatchHub watches() {
-        return parts.hub;
+        return watches;
     }
 
     @Override

@@ -73,9 +73,9 @@ final class Writes implements LeaseExpiry.Log {
     }
 
     /** Starts a change of a client that is not a command, such as one of the membership, unless this member takes no writes. */
-    <T> CompletableFuture<T> admit(Supplier<CompletableFuture<T>> change) {
+    <T> CompletableFuture<T> unlessRefused(Supplier<CompletableFuture<T>> change) {
         var refusal = refusal();
-        return refusal == null ? member.unanswered.keep(change.get()) : refused(refusal);
+        return refusal == null ? change.get() : refused(refusal);
     }
 
     /** Returns the reason if this member takes no writes of clients, by whichever way they arrive. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.member.MemberFault;
@@ -32,7 +33,8 @@ class DamagedStoreTest {
             var member = cluster.member("a");
             damage("a");
 
-            assertThatThrownBy(() -> get(member.snapshot())).hasCauseInstanceOf(DamagedStoreException.class);
+            assertThatThrownBy(() -> get(member.snapshot(Caller.process())))
+                    .hasCauseInstanceOf(DamagedStoreException.class);
 
             assertThat(member.fault()).get().extracting(MemberFault::damaged).isEqualTo(true);
             assertThat(get(MemberCheck.DATA_CORRUPTION.ask(member))).isPresent();
@@ -49,7 +51,7 @@ class DamagedStoreTest {
             fill(cluster, "a");
             damage("a");
 
-            assertThatThrownBy(() -> get(cluster.member("a").defragment()))
+            assertThatThrownBy(() -> get(cluster.member("a").defragment(Caller.process())))
                     .hasCauseInstanceOf(DamagedStoreException.class);
             assertThat(cluster.member("a").fault()).isPresent();
         }
@@ -61,10 +63,11 @@ class DamagedStoreTest {
                 new LocalCluster(directory).with("storage-engine", "bbolt").found("a", "b", "c")) {
             fill(cluster, "a");
             var member = cluster.member("a");
-            get(cluster.leader().moveLeader(member.memberId()));
+            get(cluster.leader().moveLeader(member.memberId(), Caller.process()));
             damage("a");
 
-            assertThatThrownBy(() -> get(member.snapshot())).hasCauseInstanceOf(DamagedStoreException.class);
+            assertThatThrownBy(() -> get(member.snapshot(Caller.process())))
+                    .hasCauseInstanceOf(DamagedStoreException.class);
 
             LocalCluster.await(() -> member.leader() != 0 && !member.isLeader());
             put(cluster.leader(), "k", "v");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
 
@@ -31,7 +32,7 @@ final class LeaseLeadershipTest {
             var next = cluster.follower();
             slow = true;
 
-            LocalCluster.get(cluster.leader().moveLeader(next.memberId()));
+            LocalCluster.get(cluster.leader().moveLeader(next.memberId(), Caller.process()));
             promoting.await();
             for (var name : List.of("a", "b", "c")) {
                 if (cluster.member(name) != next) {
@@ -40,7 +41,7 @@ final class LeaseLeadershipTest {
             }
 
             LocalCluster.await(() -> next.leader() == 0);
-            LocalCluster.get(next.snapshot()).close();
+            LocalCluster.get(next.snapshot(Caller.process())).close();
             assertThat(next.leader()).isZero();
             assertThat(next.leases().isPrimary()).isFalse();
         }

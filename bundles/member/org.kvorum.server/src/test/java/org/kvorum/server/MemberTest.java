@@ -92,6 +92,9 @@ class MemberTest {
             Map.entry("bcrypt-cost", "4"),
             Map.entry("strict-reconfig-check", "true"),
             Map.entry("auto-promote-learners", "false"),
+            Map.entry("audit-log", ""),
+            Map.entry("limits-file", ""),
+            Map.entry("metrics-with-names", "false"),
             Map.entry("max-cluster-version", ""),
             Map.entry("unsafe-skip-entries", ""),
             Map.entry("downgrade-check-time", "5000000000"),
@@ -218,7 +221,7 @@ class MemberTest {
             assertRefused(ErrorCode.NO_SPACE, propose(member, putRequest("small", "does not fit either")));
 
             get(propose(member, new CompactionRequest(member.store().revision(), true)));
-            get(member.defragment());
+            get(member.defragment(Caller.process()));
             var alarm = member.alarms(0).get(0);
             get(propose(member, new AlarmRequest(2, alarm.memberId(), alarm.alarm())));
             put(member, "small", "fits");
@@ -268,7 +271,7 @@ class MemberTest {
             var compacted = (ApplyResult.Compacted) get(propose(member, new CompactionRequest(2, true)));
             get(compacted.removed());
             assertThat(member.store().hashKv(0)).isInstanceOf(KvHash.Value.class);
-            get(member.defragment());
+            get(member.defragment(Caller.process()));
             var page = metrics.page(null).body().toStringUtf8();
             assertThat(page.lines())
                     .contains(
@@ -314,7 +317,7 @@ class MemberTest {
         try (var alone = start("bbolt")) {
             put(alone.member(), "kept", "v");
             long id = alone.member().memberId();
-            get(alone.member().addMember(List.of("http://127.0.0.1:1"), false));
+            get(alone.member().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
             // One of two members is not a majority: this put stays uncommitted and must be discarded.
             var unused = propose(alone.member(), putRequest("never committed", "v"));
             assertThat(alone.member().members()).hasSize(2);

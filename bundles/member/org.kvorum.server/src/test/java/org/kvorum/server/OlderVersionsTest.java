@@ -137,8 +137,8 @@ class OlderVersionsTest {
         etcd().version("3.7.0").listed().write();
         var before = EtcdDirectory.contents(directory).keySet();
 
-        get(cluster.restart("a").switchEngine("memory"));
-        get(cluster.member("a").switchEngine("xodus"));
+        get(cluster.restart("a").switchEngine("memory", Caller.process()));
+        get(cluster.member("a").switchEngine("xodus", Caller.process()));
         cluster.stop("a");
 
         assertThat(EtcdDirectory.contents(directory).keySet())

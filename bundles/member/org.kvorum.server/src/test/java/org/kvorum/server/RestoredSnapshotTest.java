@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
@@ -110,7 +111,7 @@ class RestoredSnapshotTest {
 
     private void fill(Store store, Member member) throws Exception {
         var file = directory.resolve("image");
-        try (var image = get(member.snapshot())) {
+        try (var image = get(member.snapshot(Caller.process()))) {
             write(image::read, file);
         }
         new BboltFormat().read(environment.disk(), file, store::write);

@@ -68,7 +68,7 @@ class SnapshotTransferTest {
     void newLearnerReceivesTheDatabase(String engine) throws Exception {
         try (var cluster = cluster(engine).found("a")) {
             putMany(cluster.leader(), "k", 300, 0);
-            get(cluster.leader().addMember(List.of(cluster.url("b")), true));
+            get(cluster.leader().addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.join("b");
             awaitSame(cluster);
             awaitDatabase("b");
@@ -92,7 +92,7 @@ class SnapshotTransferTest {
             assertThat(keys(lone)).isEqualTo(2500);
             putMany(lone, "more", 1500, 0);
 
-            get(lone.addMember(List.of(cluster.url("b")), false));
+            get(lone.addMember(List.of(cluster.url("b")), false, Caller.process()));
             var joined = cluster.join("b");
             awaitSame(cluster);
             awaitDatabase("b");

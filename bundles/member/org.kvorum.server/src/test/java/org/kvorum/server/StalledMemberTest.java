@@ -40,12 +40,12 @@ final class StalledMemberTest {
         try (var cluster = new LocalCluster(directory).with("election-timeout", "5000");
                 var stalls = new Stalls(cluster)) {
             var leader = cluster.found("a").member("a");
-            get(leader.addMember(List.of(cluster.url("b")), true));
+            get(leader.addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.join("b");
             put(leader, "x", "old");
             assertThatThrownBy(() -> put(learner, "x", "refused"))
                     .hasMessageContaining(ErrorCode.LEARNER_UNSUPPORTED.text());
-            assertThatThrownBy(() -> get(learner.removeMember(leader.memberId())))
+            assertThatThrownBy(() -> get(learner.removeMember(leader.memberId(), Caller.process())))
                     .hasMessageContaining(ErrorCode.LEARNER_UNSUPPORTED.text());
             get(learner.linearizableRead());
 

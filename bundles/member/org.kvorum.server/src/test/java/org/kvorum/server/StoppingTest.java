@@ -69,7 +69,7 @@ final class StoppingTest {
             questions.forEach(question -> assertStopped(question.get()));
             assertStopped(member.raft());
             assertStopped(member.offload(() -> 1));
-            assertStopped(member.snapshot());
+            assertStopped(member.snapshot(Caller.process()));
         }
     }
 
@@ -103,7 +103,8 @@ final class StoppingTest {
     @Test
     void aJoinThatFailsBeforeItWritesTheLogIsRepeatedAtTheNextStart() throws Exception {
         try (var cluster = new LocalCluster(directory)) {
-            LocalCluster.get(cluster.found("a", "b").leader().addMember(List.of(cluster.url("c")), false));
+            LocalCluster.get(
+                    cluster.found("a", "b").leader().addMember(List.of(cluster.url("c")), false, Caller.process()));
             beginOnAFullDisk(cluster, "c", "existing");
 
             var member = cluster.restart("c");
@@ -146,7 +147,7 @@ final class StoppingTest {
                 member::linearizableRead,
                 () -> member.renewLease(7, Caller.process()),
                 () -> member.leaseTimeToLive(7, true, Caller.process()),
-                () -> member.addMember(List.of("http://127.0.0.1:1"), false),
+                () -> member.addMember(List.of("http://127.0.0.1:1"), false, Caller.process()),
                 () -> member.promoteMember(7, Caller.process()));
     }
 
@@ -207,8 +208,8 @@ final class StoppingTest {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "xodus")) {
             var member = cluster.found("m").member("m");
             LocalCluster.put(member, "k", "v");
-            var backup = LocalCluster.get(member.snapshot());
-            var switched = member.switchEngine("memory");
+            var backup = LocalCluster.get(member.snapshot(Caller.process()));
+            var switched = member.switchEngine("memory", Caller.process());
             LocalCluster.await(() -> member.storage().engine().equals("memory")
                     && member.storage().progress().isEmpty());
             assertThat(switched).isNotDone();
@@ -229,7 +230,7 @@ final class StoppingTest {
             var member = cluster.found("m").member("m");
             LocalCluster.put(member, "k", "v");
             var applyLoop = applyLoop();
-            var switching = member.switchEngine("counting");
+            var switching = member.switchEngine("counting", Caller.process());
             engine.awaitAsked();
 
             var stopping = new Thread(() -> cluster.stop("m"));

@@ -48,6 +48,11 @@ final class BackendAuthStore implements AuthStore {
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
     private volatile boolean enabled;
 
+    /** The revision at which each user got its password. It is not stored, so {@link #restoredRevision} stands in for earlier changes. */
+    private final Map<String, Long> passwordRevisions = new ConcurrentHashMap<>();
+
+    private volatile long restoredRevision;
+
     /** Written after the users and roles, so that rights computed for a revision are never older than it. */
     private volatile long revision;
 
@@ -83,6 +88,8 @@ final class BackendAuthStore implements AuthStore {
             replace(roles, storedRoles);
             var storedRevision = view.get(Bucket.AUTH, REVISION_KEY);
             revision = storedRevision == null ? FIRST_REVISION : storedRevision.longAt(0);
+            restoredRevision = revision;
+            passwordRevisions.clear();
             enabled = YES.equals(view.get(Bucket.AUTH, ENABLED_KEY));
         }
         rights.clear();
@@ -201,6 +208,7 @@ final class BackendAuthStore implements AuthStore {
             return ErrorCode.NO_PASSWORD_USER;
         }
         put(new User(add.name(), hash, add.noPassword(), List.of()));
+        passwordRevisions.put(add.name(), revision + 1);
         changed();
         LOG.atInfo().addKeyValue("user-name", add.name()).log("added a user");
         return null;
@@ -214,6 +222,7 @@ final class BackendAuthStore implements AuthStore {
             return ErrorCode.USER_NOT_FOUND;
         }
         backend.delete(Bucket.AUTH_USERS, Bytes.utf8(name));
+        passwordRevisions.remove(name);
         changed();
         forgetLogins(name);
         LOG.atInfo().addKeyValue("user-name", name).log("deleted a user");
@@ -230,6 +239,7 @@ final class BackendAuthStore implements AuthStore {
             return ErrorCode.NO_PASSWORD_USER;
         }
         put(user.withPassword(hash));
+        passwordRevisions.put(change.name(), revision + 1);
         changed();
         forgetLogins(change.name());
         LOG.atInfo().addKeyValue("user-name", change.name()).log("changed the password of a user");
@@ -375,6 +385,16 @@ final class BackendAuthStore implements AuthStore {
     // ------------------------------------------------------------ checks
 
     @Override
+    public @Nullable ErrorCode checkLogin(Caller caller) {
+        if (!enabled || caller.kind() != Caller.Kind.USER || revision <= caller.authRevision()) {
+            return null;
+        }
+        boolean ended = !users.containsKey(caller.username())
+                || caller.authRevision() < passwordRevisions.getOrDefault(caller.username(), restoredRevision);
+        return ended ? ErrorCode.AUTH_OLD_REVISION : null;
+    }
+
+    @Override
     public @Nullable ErrorCode checkUser(Caller caller) {
         if (!enabled || caller.kind() == Caller.Kind.PROCESS) {
             return null;
@@ -382,7 +402,7 @@ final class BackendAuthStore implements AuthStore {
         if (caller.kind() == Caller.Kind.REJECTED) {
             return ErrorCode.INVALID_AUTH_TOKEN;
         }
-        return caller.username().isEmpty() ? ErrorCode.USER_EMPTY : null;
+        return caller.kind() == Caller.Kind.UNKNOWN ? ErrorCode.USER_EMPTY : null;
     }
 
     /** As in etcd, the revision of the caller does not matter here. */
@@ -394,7 +414,7 @@ final class BackendAuthStore implements AuthStore {
         }
         var user = users.get(caller.username());
         if (user == null) {
-            return ErrorCode.USER_NOT_FOUND;
+            return caller.username().isEmpty() ? ErrorCode.USER_EMPTY : ErrorCode.USER_NOT_FOUND;
         }
         return user.isRoot() ? null : ErrorCode.PERMISSION_DENIED;
     }
@@ -493,7 +513,10 @@ final class BackendAuthStore implements AuthStore {
             return ErrorCode.NO_PASSWORD_USER;
         }
         if (user == null || !passwords.matches(user, password)) {
-            LOG.atWarn().addKeyValue("user-name", username).log("refused a login with an invalid user or password");
+            // Only for users that exist: that check is slow, so a stranger cannot flood the log.
+            if (user != null) {
+                LOG.atWarn().addKeyValue("user-name", username).log("refused a login with an invalid user or password");
+            }
             return ErrorCode.AUTH_FAILED;
         }
         var selected = tokens.find();

@@ -389,6 +389,10 @@ final class Flags {
                         "limits-file",
                         "",
                         "File with limits for users and key prefixes: requests, bytes, large reads, watches, leases, keys. Read again when it changes.")
+                .bool(
+                        "metrics-with-names",
+                        false,
+                        "Show requests by user and by key prefix in the metrics, which need no login.")
                 .text(
                         "discovery-mode",
                         "",

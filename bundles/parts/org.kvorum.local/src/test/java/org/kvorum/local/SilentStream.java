@@ -10,6 +10,11 @@ class SilentStream implements WatchStream {
     public void create(WatchCreate request) {}
 
     @Override
+    public void refuse(WatchCreate request, String reason) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void cancel(long watchId) {}
 
     @Override

@@ -24,7 +24,6 @@ final class HubStream implements WatchStream {
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     private static final long NO_WATCHER = -1;
-    private static final Bytes ZERO_KEY = Bytes.of((byte) 0);
 
     private final LoopWatchHub hub;
     private final WatchSink sink;
@@ -50,13 +49,16 @@ final class HubStream implements WatchStream {
 
     @Override
     public void create(WatchCreate request) {
-        var range = request.range().key().isEmpty()
-                ? new KeyRange(ZERO_KEY, request.range().rangeEnd())
-                : request.range();
+        var range = request.keys();
         // Check the login at once. When the loop gets to the request, any change of a user or role has made it look
         // outdated.
         var refusal = hub.refusal(request.caller(), range);
         hub.run(() -> createNow(request, range, refusal));
+    }
+
+    @Override
+    public void refuse(WatchCreate request, String reason) {
+        hub.run(() -> createNow(request, request.keys(), reason));
     }
 
     @Override

@@ -4,6 +4,7 @@ package org.kvorum.shell;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.Envelope;
@@ -73,7 +74,7 @@ final class RaftVerb {
         long last = Answers.of(member.raft()).lastIndex();
         long from = words.number("--from", Math.max(1, last - count + 1));
         var rows = new Rows("index", "term", "type", "bytes", "request");
-        Answers.of(member.raftLog(from, count))
+        Answers.of(member.raftLog(from, count, Caller.process()))
                 .forEach(entry -> rows.add(
                         entry.index(),
                         entry.term(),

@@ -2,6 +2,7 @@
 package org.kvorum.shell;
 
 import java.util.Locale;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 
 /** {@code storage}: shows the storage engine, and switches to another one. */
@@ -18,7 +19,8 @@ final class StorageVerb {
             case "status" -> status(member);
             case "list" -> list(member);
             case "switch" -> {
-                Answers.of(member.switchEngine(words.required("the name of an engine")), SWITCH_SECONDS);
+                Answers.of(
+                        member.switchEngine(words.required("the name of an engine"), Caller.process()), SWITCH_SECONDS);
                 yield status(member);
             }
             default -> throw new ShellException("usage: " + USAGE);

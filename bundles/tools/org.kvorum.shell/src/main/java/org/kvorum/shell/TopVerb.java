@@ -3,8 +3,8 @@ package org.kvorum.shell;
 
 import java.io.PrintStream;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.Exposition;
 
 /** {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix. */
@@ -24,15 +25,14 @@ final class TopVerb {
     private static final long MIB = 1L << 20;
     private static final double KIB = 1024;
     private static final Pattern SERIES = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");
-    private static final Pattern BY_NAME = Pattern.compile("kvorum_(user|prefix)_(requests|bytes|refusals)_total");
     private static final Pattern METHOD = Pattern.compile("grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"");
 
     private final Member member;
     private final Exposition exposition;
     private final Ticker ticker;
     private Map<String, Double> handled = Map.of();
-    private Map<Count, Double> counted = Map.of();
-    private Map<Count, Double> countedBefore = Map.of();
+    private List<Usage> counted = List.of();
+    private List<Usage> countedBefore = List.of();
     private double cpuSeconds;
     private long taken;
     private double seconds;
@@ -94,56 +94,38 @@ final class TopVerb {
                 .limit(ROWS)
                 .forEach(rate -> rows.add(rate.getKey(), Math.round(rate.getValue())));
         return text.append(rows.table())
-                .append(table("user"))
-                .append(table("prefix"))
+                .append(table(true))
+                .append(table(false))
                 .append('\n')
                 .toString();
     }
 
-    /** A count of requests, bytes or refusals since the start. */
-    private record Count(String kind, String name, String unit) {}
-
     /** Returns the rates of the most active users or prefixes. */
-    private String table(String kind) {
-        var rows = new Rows(kind, "requests/s", "KiB/s", "refused/s");
-        counted.keySet().stream()
-                .filter(count -> count.kind().equals(kind) && count.unit().equals("requests"))
-                .filter(count -> rate(kind, count.name(), "requests") + rate(kind, count.name(), "refusals") > 0)
-                .sorted(Comparator.comparingDouble((Count count) -> -rate(kind, count.name(), "requests")))
+    private String table(boolean ofUsers) {
+        var rows = new Rows(ofUsers ? "user" : "prefix", "requests/s", "KiB/s", "refused/s");
+        counted.stream()
+                .map(usage -> usage.since(countedBefore))
+                .filter(usage -> usage.ofUser() == ofUsers && usage.requests() + usage.refusals() > 0)
+                .sorted(Comparator.comparingLong(Usage::requests).reversed())
                 .limit(ROWS)
-                .forEach(count -> rows.add(
-                        count.name().isEmpty() ? "-" : count.name(),
-                        Math.round(rate(kind, count.name(), "requests")),
-                        Math.round(rate(kind, count.name(), "bytes") / KIB),
-                        Math.round(rate(kind, count.name(), "refusals"))));
+                .forEach(usage -> rows.add(
+                        usage.name().isEmpty() ? "-" : usage.name(),
+                        Math.round(usage.requests() / seconds),
+                        Math.round(usage.bytes() / seconds / KIB),
+                        Math.round(usage.refusals() / seconds)));
         return rows.isEmpty() ? "" : '\n' + rows.table();
-    }
-
-    private double rate(String kind, String name, String unit) {
-        var count = new Count(kind, name, unit);
-        return (counted.getOrDefault(count, 0.0) - countedBefore.getOrDefault(count, 0.0)) / seconds;
     }
 
     /** Reads the metrics. Adds the requests per second since the last call to {@code rates}, and returns the CPU usage in percent of one core. */
     private double take(Map<String, Double> rates) {
         var counts = new LinkedHashMap<String, Double>();
-        var byName = new HashMap<Count, Double>();
         double cpu = cpuSeconds;
         for (var line : exposition.page(null).body().toStringUtf8().split("\n", -1)) {
             var series = SERIES.matcher(line);
             if (!series.matches()) {
                 continue;
             }
-            var name = BY_NAME.matcher(series.group(1));
-            if (name.matches()) {
-                var label = series.group(2);
-                byName.put(
-                        new Count(
-                                name.group(1),
-                                label.substring(label.indexOf('"') + 1, label.length() - 1),
-                                name.group(2)),
-                        Double.parseDouble(series.group(3)));
-            } else if (series.group(1).equals("process_cpu_seconds_total")) {
+            if (series.group(1).equals("process_cpu_seconds_total")) {
                 cpu = Double.parseDouble(series.group(3));
             } else if (series.group(1).equals("grpc_server_handled_total")) {
                 var method = METHOD.matcher(series.group(2));
@@ -159,7 +141,7 @@ final class TopVerb {
         double used = 100 * (cpu - cpuSeconds) / seconds;
         handled = counts;
         countedBefore = counted;
-        counted = byName;
+        counted = member.usage();
         cpuSeconds = cpu;
         taken = now;
         return used;

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -18,6 +20,7 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -29,7 +32,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.lock.ElectionService;
 import org.kvorum.lock.LockService;
-import org.kvorum.rpc.limits.Accounts;
 import org.kvorum.rpc.service.AuthService;
 import org.kvorum.rpc.service.ClusterService;
 import org.kvorum.rpc.service.HealthService;
@@ -47,10 +49,9 @@ final class Calls {
     List<RpcService> services() {
         var member = recorder(Member.class);
         var environment = recorder(Environment.class);
-        var accounts = new Accounts(member, Metrics.none(), () -> 0);
         return List.of(
                 new KvService(member, 128, 1 << 20),
-                new WatchService(member, accounts, new WatchTimes(Metrics.none(), () -> 0)),
+                new WatchService(member, new WatchTimes(Metrics.none(), () -> 0)),
                 new LeaseService(member, random),
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),
@@ -94,7 +95,9 @@ final class Calls {
 
     /** Leaves out listeners, whose text is their address. */
     private static String describe(Object argument) {
-        var text = String.valueOf(argument);
+        var text = argument instanceof Request request
+                ? request.text().get() + request.touches()
+                : String.valueOf(argument);
         return text.matches("[\\w.$/]+@\\p{XDigit}+") ? "" : text;
     }
 
@@ -102,7 +105,13 @@ final class Calls {
     private @Nullable Object answer(String method, Class<?> type, Object[] arguments) {
         if (type == CompletableFuture.class) {
             return switch (method) {
-                case "hashPassword" -> CompletableFuture.completedFuture("hash of " + arguments[0]);
+                case "proposeWithPassword" -> {
+                    @SuppressWarnings("unchecked")
+                    var command = (Function<String, ?>) arguments[1];
+                    record.add(String.valueOf(command.apply("hash")));
+                    yield new CompletableFuture<>();
+                }
+                case "admit" -> (CompletableFuture<?>) ((Supplier<?>) arguments[2]).get();
                 case "linearizableRead" -> CompletableFuture.completedFuture(null);
                 case "offload" -> offloaded((Callable<?>) arguments[0]);
                 default -> new CompletableFuture<>();

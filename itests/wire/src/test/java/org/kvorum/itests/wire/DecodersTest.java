@@ -123,12 +123,9 @@ class DecodersTest {
             "LeaseCheckpoint",
             "LegacyRequest",
             "MessageCodec",
-            "RequestKeys",
-            "Subject",
             // These read only what Kvorum has written, or only look for damage.
             "BackendImage",
             "SnapshotFiles",
-            "CountedReply",
             "LogContent",
             "WireReader");
 
@@ -166,22 +163,6 @@ class DecodersTest {
             }
         }
         return tests;
-    }
-
-    @Test
-    void limitsAndTheAuditLogSeeTheKeysThatTheServiceSees() {
-        for (var name : List.of("KV/Range", "KV/Put", "KV/DeleteRange", "KV/Txn", "Watch/Watch", "Auth/UserAdd")) {
-            var method = "etcdserverpb." + name;
-            var type = request(method.substring(0, method.indexOf('/')), name.substring(name.indexOf('/') + 1));
-            for (var decoder : List.of(
-                    method("rpc.limits.RequestKeys", "any", method), method("rpc.audit.Subject", "of", method))) {
-                forEachInput(type, (input, message) -> {
-                    if (message != null) {
-                        assertThat(decoder.apply(input)).isEqualTo(decoder.apply(Bytes.wrap(message.toByteArray())));
-                    }
-                });
-            }
-        }
     }
 
     @Test

@@ -10,7 +10,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 
-/** Decides which calls are accepted. Thread-safe; never blocks. */
+/** Decides when calls reach their handlers. Thread-safe; never blocks. */
 public interface CallGate {
     /** A stream that can be ended from outside. */
     @FunctionalInterface
@@ -22,16 +22,16 @@ public interface CallGate {
     /** Handles a unary call, or refuses it. */
     void handle(MountedMethod mounted, RpcMethod.Unary method, RpcContext context, Bytes request, UnaryReply reply);
 
-    /** Returns the reason to refuse a stream, or {@code null}. */
+    /** Admits a stream. Returns the reason to refuse it, or {@code null}. */
     @Nullable
     RpcException streamRefusal(MountedMethod method, RpcContext context);
 
     /**
      * Returns the client of a call.
      *
-     * @param commonName the common name of its certificate; empty if there is none
+     * @param commonName the common name of its certificate; {@code null} if it has no certificate that identifies users
      */
-    Caller identify(RpcContext context, String commonName);
+    Caller identify(RpcContext context, @Nullable String commonName);
 
     /**
      * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the member has joined its cluster, through an
@@ -39,18 +39,6 @@ public interface CallGate {
      */
     @Nullable
     CompletableFuture<Void> turn(MountedMethod method, RpcContext context);
-
-    /** Records a call that has ended; see {@link org.kvorum.rpc.audit.AuditLog#record}. */
-    void ended(
-            MountedMethod method,
-            RpcContext context,
-            @Nullable Bytes request,
-            @Nullable RpcException error,
-            Bytes response,
-            long nanos);
-
-    /** Records a request on a stream. */
-    void received(MountedMethod method, RpcContext context, Bytes request);
 
     /** Ends an accepted stream when the leader is lost, if its client has requested that. */
     void follow(RpcContext context, LeaderStream stream);

@@ -9,7 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Cancellable;
@@ -17,6 +19,8 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -26,17 +30,14 @@ import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.rpc.audit.AuditLog;
-import org.kvorum.rpc.audit.Subject;
-import org.kvorum.rpc.limits.Accounts;
 
-/** Accepts or refuses calls like etcd's interceptors. Ends streams that require a leader when there has been none for a while. */
+/** Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends streams that require a leader when there has been none for a while. */
 public final class MemberGate implements CallGate, AutoCloseable {
     /** After an election has failed, streams end at the second check. That is three to four election timeouts after the leader was lost, as in etcd. */
     private static final int LEADERLESS_CHECKS = 2;
 
     /** The only method that is served before the member has joined: it tells an operator why the others wait. */
-    private static final String STATUS = "etcdserverpb.Maintenance/Status";
+    private static final String STATUS = Method.STATUS.path();
 
     /** Clients can send any version, and its series in the metrics stays. Further versions share one. */
     private static final int VERSIONS_MAX = 100;
@@ -52,8 +53,6 @@ public final class MemberGate implements CallGate, AutoCloseable {
     private final Cancellable[] monitor = new Cancellable[1];
     private final EventLoop loop;
     private final Duration electionTimeout;
-    private final Accounts accounts;
-    private final @Nullable AuditLog audit;
     private int leaderlessChecks;
 
     /** Completes when the member has joined its cluster. */
@@ -65,21 +64,8 @@ public final class MemberGate implements CallGate, AutoCloseable {
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean joinedAsVoter;
 
-    /**
-     * Creates the gate. The caller closes the loop and the log.
-     *
-     * @param accounts counts the calls, and refuses those beyond a limit
-     * @param audit records all calls that end; {@code null} for none
-     */
-    public MemberGate(
-            Member member,
-            Metrics metrics,
-            EventLoop loop,
-            Duration electionTimeout,
-            Accounts accounts,
-            @Nullable AuditLog audit) {
-        this.accounts = accounts;
-        this.audit = audit;
+    /** Creates the gate. The caller closes the loop. */
+    public MemberGate(Member member, Metrics metrics, EventLoop loop, Duration electionTimeout) {
         this.member = member;
         this.loop = loop;
         this.electionTimeout = electionTimeout;
@@ -109,20 +95,48 @@ public final class MemberGate implements CallGate, AutoCloseable {
 
     private void accept(
             MountedMethod mounted, RpcMethod.Unary method, RpcContext context, Bytes request, UnaryReply reply) {
-        var answer = reply;
         try {
             var refusal = refusal(mounted, context, request);
             if (refusal != null) {
                 reply.fail(refusal);
-                return;
-            }
-            var counted = accounts.admit(mounted.fullName(), context, request, reply);
-            if (counted != null) {
-                answer = counted;
-                method.handler().handle(context, request, counted);
+            } else if (method.access() == Access.CHECKED_BY_METHOD) {
+                method.handler().handle(context, request, reply);
+            } else {
+                var unused = member.admit(mounted.request(), context.caller(), () -> {
+                            var held = new HeldReply();
+                            method.handler().handle(context, request, held);
+                            return held.sending;
+                        })
+                        .whenComplete((sending, failure) -> {
+                            if (failure == null) {
+                                sending.accept(reply);
+                            } else {
+                                reply.fail(RpcException.of(failure));
+                            }
+                        });
             }
         } catch (RuntimeException e) {
-            answer.fail(RpcException.of(e));
+            reply.fail(RpcException.of(e));
+        }
+    }
+
+    /** Holds a response back until the admission has recorded the outcome. */
+    private static final class HeldReply implements UnaryReply {
+        final CompletableFuture<Consumer<UnaryReply>> sending = new CompletableFuture<>();
+
+        @Override
+        public void send(Bytes response) {
+            sending.complete(reply -> reply.send(response));
+        }
+
+        @Override
+        public void send(LongMessage response) {
+            sending.complete(reply -> reply.send(response));
+        }
+
+        @Override
+        public void fail(RpcException error) {
+            sending.completeExceptionally(error);
         }
     }
 
@@ -133,8 +147,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
                 return refusal;
             }
         }
-        var refusal = refusal(context, unaryByVersion, "unary");
-        return refusal == null ? denial(method, context) : refusal;
+        return refusal(context, unaryByVersion, "unary");
     }
 
     @Override
@@ -146,28 +159,27 @@ public final class MemberGate implements CallGate, AutoCloseable {
             }
         }
         var refusal = refusal(context, streamsByVersion, "stream");
-        return refusal == null ? denial(method, context) : refusal;
-    }
-
-    /** Returns the reason if the caller may not use the method at all, or {@code null}. */
-    private @Nullable RpcException denial(MountedMethod method, RpcContext context) {
-        var auth = member.auth();
-        if (!auth.isEnabled()) {
-            return null;
+        if (refusal != null || method.method().access() == Access.CHECKED_BY_METHOD) {
+            return refusal;
         }
-        var refusal =
-                switch (method.method().access()) {
-                    case EVERYBODY, CHECKED_BY_METHOD -> null;
-                    case USERS -> auth.checkUser(context.caller());
-                    case ROOT -> auth.checkRoot(context.caller());
-                };
-        return refusal == null ? null : RpcException.of(refusal);
+        // The admission decides at once.
+        return member.admit(
+                        method.request(), context.caller(), () -> CompletableFuture.<RpcException>completedFuture(null))
+                .exceptionally(RpcException::of)
+                .join();
     }
 
     @Override
-    public Caller identify(RpcContext context, String commonName) {
+    public Caller identify(RpcContext context, @Nullable String commonName) {
         var auth = member.auth();
-        return auth.isEnabled() ? auth.identify(token(context), commonName) : Caller.unknown();
+        if (!auth.isEnabled()) {
+            return Caller.unknown();
+        }
+        var token = token(context);
+        // As in etcd, a certificate without a common name stands for a user who has no permissions.
+        return token.isEmpty() && commonName != null
+                ? Caller.user(commonName, auth.revision(), "")
+                : auth.identify(token, "");
     }
 
     @Override
@@ -219,31 +231,6 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     @Override
-    public void ended(
-            MountedMethod method,
-            RpcContext context,
-            @Nullable Bytes request,
-            @Nullable RpcException error,
-            Bytes response,
-            long nanos) {
-        if (audit != null) {
-            audit.record(method.fullName(), context, request == null ? Bytes.EMPTY : request, error, response, nanos);
-        }
-    }
-
-    /** A watch without permission ends, but the stream continues, so the refusal is found out here. */
-    @Override
-    public void received(MountedMethod method, RpcContext context, Bytes request) {
-        if (audit != null) {
-            var watched = Subject.watched(method.fullName(), request);
-            var refusal = watched == null || !member.auth().isEnabled()
-                    ? null
-                    : member.auth().checkRead(context.caller(), watched);
-            ended(method, context, request, refusal == null ? null : RpcException.of(refusal), Bytes.EMPTY, 0);
-        }
-    }
-
-    @Override
     public void follow(RpcContext context, LeaderStream stream) {
         if (wantsLeader(context)) {
             leaderStreams.add(stream);
@@ -278,11 +265,10 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private static boolean servedByLearners(String method, Bytes request) {
-        return switch (method) {
-            case STATUS, "etcdserverpb.Maintenance/Snapshot" -> true;
-            case "etcdserverpb.KV/Range" -> RangeRequest.decode(request).serializable();
-            default -> false;
-        };
+        return method.equals(STATUS)
+                || method.equals(Method.SNAPSHOT.path())
+                || (method.equals(Method.RANGE.path())
+                        && RangeRequest.decode(request).serializable());
     }
 
     private @Nullable RpcException refusal(RpcContext context, Map<String, CounterSeries> counters, String type) {

@@ -31,7 +31,7 @@ public final class OpenGate implements CallGate {
     }
 
     @Override
-    public Caller identify(RpcContext context, String commonName) {
+    public Caller identify(RpcContext context, @Nullable String commonName) {
         return Caller.unknown();
     }
 
@@ -39,18 +39,6 @@ public final class OpenGate implements CallGate {
     public @Nullable CompletableFuture<Void> turn(MountedMethod method, RpcContext context) {
         return null;
     }
-
-    @Override
-    public void ended(
-            MountedMethod method,
-            RpcContext context,
-            @Nullable Bytes request,
-            @Nullable RpcException error,
-            Bytes response,
-            long nanos) {}
-
-    @Override
-    public void received(MountedMethod method, RpcContext context, Bytes request) {}
 
     @Override
     public void follow(RpcContext context, LeaderStream stream) {}

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.kvorum.api.env.Ticker;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.LogThrottle;
@@ -100,7 +101,7 @@ public final class SlowCalls implements SlowRequests {
     }
 
     private static int count(MountedMethod method, Bytes request) {
-        if (!method.fullName().equals("etcdserverpb.KV/Txn")) {
+        if (!method.fullName().equals(Method.TXN.path())) {
             return 1;
         }
         var txn = TxnRequest.decode(request);

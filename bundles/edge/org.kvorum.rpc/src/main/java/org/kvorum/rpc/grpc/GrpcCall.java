@@ -3,8 +3,10 @@ package org.kvorum.rpc.grpc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
@@ -22,6 +24,10 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
     final Exchange call;
     final MountedMethod mounted;
     final GrpcMethods methods;
+
+    /** The call as the member knows it. */
+    final Call counted;
+
     private @Nullable List<Runnable> onCancel;
     private boolean cancelled;
 
@@ -29,6 +35,7 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
         this.call = call;
         this.mounted = mounted;
         this.methods = methods;
+        this.counted = mounted.newCall(Objects.requireNonNullElse(call.certificateUser(), ""), () -> address(call));
     }
 
     @Override
@@ -40,17 +47,15 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
     @Override
     public Caller caller() {
         var caller = methods.gate().identify(this, call.certificateUser());
-        return !call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process();
-    }
-
-    @Override
-    public String clientName() {
-        var user = caller().username();
-        return user.isEmpty() ? call.certificateUser() : user;
+        return (!call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process()).in(counted);
     }
 
     @Override
     public String remoteAddress() {
+        return address(call);
+    }
+
+    private static String address(Exchange call) {
         var address = call.remoteAddress();
         return address == null ? "" : AddressText.of(address);
     }

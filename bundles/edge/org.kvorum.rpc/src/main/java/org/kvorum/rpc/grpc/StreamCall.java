@@ -97,7 +97,6 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
             return;
         }
         requested = true;
-        methods.gate().received(mounted, this, message);
         var opened = requests;
         if (opened != null && !isOver()) {
             opened.next(message);
@@ -166,6 +165,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
     public void send(Bytes response) {
         synchronized (sending) {
             if (!closed) {
+                counted.responded(response.length());
                 call.send(response);
                 mounted.metrics().sent(response.length());
             }
@@ -187,6 +187,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         synchronized (sending) {
             if (!closed) {
                 closed = true;
+                counted.end();
                 call.end(StatusCode.OK, "");
                 handled(StatusCode.OK);
             }
@@ -200,7 +201,6 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
                 closed = true;
                 call.end(error.code(), error.text());
                 handled(error.code());
-                methods.gate().ended(mounted, this, null, error, Bytes.EMPTY, 0);
             }
         }
     }
@@ -219,6 +219,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
     }
 
     private void over() {
+        counted.end();
         methods.gate().unfollow(this);
         methods.closed(this);
         if (cancel()) {

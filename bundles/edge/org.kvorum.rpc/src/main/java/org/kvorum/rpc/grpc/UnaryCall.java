@@ -10,12 +10,12 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.CountedMessage;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
-import org.kvorum.rpc.limits.RequestKeys;
 
 /** A unary call. Its events arrive on the event loop of the connection; any thread may reply. */
 final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet {
@@ -94,7 +94,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
 
     @Override
     public String owner() {
-        return RequestKeys.owner(this, mounted.fullName(), request);
+        return counted.owner();
     }
 
     @Override
@@ -104,13 +104,20 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
 
     @Override
     public void send(Bytes response) {
+        counted.responded(response.length());
+        counted.end();
+        answer(response);
+    }
+
+    private void answer(Bytes response) {
         call.answer(response);
         mounted.metrics().sent(response.length());
-        ended(null, response, response.length());
+        ended(null, response.length());
     }
 
     @Override
-    public void send(LongMessage response) {
+    public void send(LongMessage message) {
+        var response = CountedMessage.of(message, counted);
         var answers = methods.longAnswers();
         long length = response.length();
         if (length > LongAnswers.WHOLE_BYTES_MAX || !answers.reserve(length)) {
@@ -127,7 +134,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
             fail(RpcException.of(e));
             return;
         }
-        send(whole);
+        answer(whole);
     }
 
     @Override
@@ -150,7 +157,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
     public void stream(LongMessage response) {
         if (call.isInProcess()) {
             // A client in the same process receives the message as one object.
-            send(response.gather());
+            answer(response.gather());
             return;
         }
         var waiting = methods.longAnswers().room(call::isReady, this::isCancelled);
@@ -170,22 +177,22 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
             error = RpcException.of(e);
             call.end(error.code(), error.text());
         }
-        ended(error, Bytes.EMPTY, length);
+        ended(error, length);
     }
 
     @Override
     public void fail(RpcException error) {
+        counted.end();
         call.end(error.code(), error.text());
         // etcd's interceptor counts an error as a message
         mounted.metrics().sent(0);
-        ended(error, Bytes.EMPTY, 0);
+        ended(error, 0);
     }
 
-    private void ended(@Nullable RpcException error, Bytes response, int responseBytes) {
+    private void ended(@Nullable RpcException error, int responseBytes) {
         mounted.metrics().handled(error == null ? StatusCode.OK : error.code());
         long nanos = methods.nanos() - startNanos;
         mounted.metrics().took(nanos);
-        methods.gate().ended(mounted, this, request, error, response, nanos);
         if (nanos > methods.warningNanos()) {
             methods.slowCalls().warn(mounted, this, nanos, request == null ? Bytes.EMPTY : request, responseBytes);
         }

@@ -53,7 +53,7 @@ final class Gateway {
         }
         GatewayContext context;
         try {
-            context = new GatewayContext(exchange, gate);
+            context = new GatewayContext(exchange, mounted, gate);
         } catch (RpcException e) {
             return refuse(exchange, e);
         }
@@ -90,7 +90,7 @@ final class Gateway {
             RpcMethod.Unary method,
             MethodDescriptor descriptor) {
         mounted.metrics().started();
-        var reply = new GatewayReply(exchange, context, mounted, descriptor, messages, longAnswers, gate);
+        var reply = new GatewayReply(exchange, context, mounted, descriptor, messages, longAnswers);
         Consumer<Bytes> whenComplete = json -> {
             if (context.isCancelled()) {
                 // The timeout has passed before the body was complete, and the call was answered then.
@@ -99,7 +99,6 @@ final class Gateway {
             try {
                 var request = messages.encode(descriptor.getInputType(), json.toStringUtf8());
                 mounted.metrics().received(request.length());
-                reply.begin(request);
                 var turn = gate.turn(mounted, context);
                 if (request.length() > requestBytesMax) {
                     reply.fail(tooLarge(request.length(), requestBytesMax));

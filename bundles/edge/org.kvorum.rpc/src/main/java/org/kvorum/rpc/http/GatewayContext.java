@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.rpc.call.CallGate;
+import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.sockets.AddressText;
 
 /** The context of an HTTP call: the headers are its metadata, and the end of the connection cancels it. */
@@ -46,6 +48,7 @@ final class GatewayContext implements RpcContext {
 
     private final HttpExchange exchange;
     private final CallGate gate;
+    private final Call counted;
     private final @Nullable Duration timeout;
     private final List<Runnable> onCancel = new ArrayList<>();
     private boolean cancelled;
@@ -56,9 +59,10 @@ final class GatewayContext implements RpcContext {
      *
      * @throws RpcException if the timeout is invalid
      */
-    GatewayContext(HttpExchange exchange, CallGate gate) {
+    GatewayContext(HttpExchange exchange, MountedMethod mounted, CallGate gate) {
         this.exchange = exchange;
         this.gate = gate;
+        this.counted = mounted.newCall("", exchange::remoteAddress);
         var text = exchange.headers().get("Grpc-Timeout");
         var given = text == null || text.isEmpty() ? Duration.ZERO : timeout(text);
         // As in etcd's gateway, zero means no limit.
@@ -88,7 +92,12 @@ final class GatewayContext implements RpcContext {
     /** A certificate does not identify users of the gateway, because in etcd it would be that of the gateway itself. */
     @Override
     public Caller caller() {
-        return gate.identify(this, "");
+        return gate.identify(this, null).in(counted);
+    }
+
+    /** Returns the call as the member knows it. */
+    Call counted() {
+        return counted;
     }
 
     @Override

@@ -5,17 +5,15 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.call.CallGate;
+import org.kvorum.rpc.call.CountedMessage;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
-import org.kvorum.rpc.limits.RequestKeys;
 
 /** Answers a unary call as JSON. */
 final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
@@ -26,8 +24,6 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
     private final JsonMessages messages;
     private final LongAnswers longAnswers;
     private final Room room;
-    private final CallGate gate;
-    private @Nullable Bytes request;
 
     /** A deadline may answer before the handler does. */
     private final AtomicBoolean answered = new AtomicBoolean();
@@ -38,9 +34,7 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
             MountedMethod mounted,
             MethodDescriptor descriptor,
             JsonMessages messages,
-            LongAnswers longAnswers,
-            CallGate gate) {
-        this.gate = gate;
+            LongAnswers longAnswers) {
         this.exchange = exchange;
         this.context = context;
         this.mounted = mounted;
@@ -50,18 +44,14 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
         this.room = longAnswers.room(exchange::isReady, context::isCancelled);
     }
 
-    /** Sets the request, for the audit log. */
-    void begin(Bytes received) {
-        request = received;
-    }
-
     @Override
     public void send(Bytes response) {
+        context.counted().responded(response.length());
+        context.counted().end();
         if (answered.compareAndSet(false, true)) {
             context.ended();
             mounted.metrics().sent(response.length());
             mounted.metrics().handled(StatusCode.OK);
-            gate.ended(mounted, context, request, null, response, 0);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
             exchange.answer(200, "application/json", Bytes.utf8(messages.decode(descriptor.getOutputType(), response)));
         }
@@ -69,12 +59,12 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void send(LongMessage response) {
-        longAnswers.stream(response, this);
+        longAnswers.stream(CountedMessage.of(response, context.counted()), this);
     }
 
     @Override
     public String owner() {
-        return RequestKeys.owner(context, mounted.fullName(), request);
+        return context.counted().owner();
     }
 
     @Override
@@ -103,7 +93,6 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
             exchange.end();
             mounted.metrics().sent((int) response.length());
             mounted.metrics().handled(StatusCode.OK);
-            gate.ended(mounted, context, request, null, Bytes.EMPTY, 0);
         } catch (IOException | RuntimeException e) {
             exchange.abort();
             mounted.metrics().handled(RpcException.of(e).code());
@@ -112,11 +101,11 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void fail(RpcException error) {
+        context.counted().end();
         if (answered.compareAndSet(false, true)) {
             context.ended();
             mounted.metrics().sent(0);
             mounted.metrics().handled(error.code());
-            gate.ended(mounted, context, request, error, Bytes.EMPTY, 0);
             Gateway.answer(exchange, error, false);
         }
     }

@@ -191,6 +191,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
                 exchange.begin(200, "application/json");
             }
             exchange.part(Bytes.utf8("{\"result\":" + messages.decode(descriptor.getOutputType(), response) + "}\n"));
+            context.counted().responded(response.length());
             mounted.metrics().sent(response.length());
         }
     }
@@ -220,7 +221,6 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
             }
             closed = true;
             mounted.metrics().handled(error.code());
-            gate.ended(mounted, context, null, error, Bytes.EMPTY, 0);
             if (begun) {
                 exchange.part(Bytes.utf8("{\"error\":" + JsonStatus.of(error.code(), error.text()) + "}\n"));
                 exchange.end();
@@ -250,7 +250,6 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
                 return;
             }
             requested = true;
-            gate.received(mounted, context, request);
             open.next(request);
         } catch (InvalidProtocolBufferException e) {
             // Like etcd's gateway, treat malformed JSON as the end of the requests, without an error.
@@ -277,6 +276,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
     }
 
     private void over() {
+        context.counted().end();
         gate.unfollow(this);
         if (context.cancel()) {
             var open = requests;

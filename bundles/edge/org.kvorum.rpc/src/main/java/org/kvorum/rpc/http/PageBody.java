@@ -73,6 +73,11 @@ final class PageBody {
         }
 
         @Override
+        public String remoteAddress() {
+            return exchange.remoteAddress();
+        }
+
+        @Override
         public boolean isLocal() {
             return exchange.isLocal();
         }

@@ -22,7 +22,8 @@ public interface Exchange {
     @Nullable
     SocketAddress remoteAddress();
 
-    /** Returns the user that the certificate of the client names; empty if there is none. */
+    /** Returns the user that the certificate of the client names; {@code null} if no certificate identifies it. */
+    @Nullable
     String certificateUser();
 
     /** Accepts this many more messages of the client. Others wait in the transport, and finally in the client. */

@@ -59,7 +59,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private final WebHandler web;
     private final GrpcLimits limits;
     private final Ticker ticker;
-    private final String certificateUser;
+    private final @Nullable String certificateUser;
     private final ClientMemory.Part memory;
     private final PingGuard pings;
     private final HeaderReader requestHeads = new HeaderReader(HEAD_BYTES_MAX);
@@ -118,7 +118,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
      *
      * @param handler answers calls of gRPC; {@code null} for a port without gRPC
      * @param web answers all other requests
-     * @param certificateUser the user that the certificate of the client names; empty if there is none
+     * @param certificateUser the user that the certificate of the client names; {@code null} if there is none
      * @param memory the memory of this connection for requests and answers
      */
     public Http2Connection(
@@ -126,7 +126,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             WebHandler web,
             GrpcLimits limits,
             Ticker ticker,
-            String certificateUser,
+            @Nullable String certificateUser,
             ClientMemory.Part memory) {
         this.handler = handler;
         this.web = web;
@@ -155,6 +155,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         return context().channel();
     }
 
+    @Nullable
     String certificateUser() {
         return certificateUser;
     }

@@ -119,7 +119,7 @@ final class Http2Stream implements Exchange, WebExchange {
     }
 
     @Override
-    public String certificateUser() {
+    public @Nullable String certificateUser() {
         return connection.certificateUser();
     }
 

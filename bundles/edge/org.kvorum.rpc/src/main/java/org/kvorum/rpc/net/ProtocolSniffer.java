@@ -62,10 +62,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     private void becomeHttp2(ChannelHandlerContext ctx) {
         var tls = ctx.pipeline().get(SslHandler.class);
-        var user = "";
+        String user = null;
         if (tls == null) {
             SocketReads.share(ctx.channel());
         } else if (security.usersFromCertificates()) {
+            // Such a port requires a certificate.
             user = CertificateNames.commonName(tls.engine().getSession()).orElse("");
         }
         ctx.pipeline().addAfter(ctx.name(), null, http2.apply(user));

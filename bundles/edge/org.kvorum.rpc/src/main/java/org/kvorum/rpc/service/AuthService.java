@@ -5,10 +5,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Access;
+import java.util.function.Predicate;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -18,6 +21,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.command.AuthCommand;
+import org.kvorum.command.RequestText;
 
 /** {@code etcdserverpb.Auth}. Passwords are hashed here and never reach the log. */
 public final class AuthService implements RpcService {
@@ -40,23 +44,23 @@ public final class AuthService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("AuthStatus", Access.EVERYBODY, this::status),
-                new RpcMethod.Unary("Authenticate", Access.EVERYBODY, this::authenticate),
-                change("AuthEnable", 1000),
-                change("AuthDisable", 1011),
-                new RpcMethod.Unary("UserAdd", Access.ROOT, this::addUser),
-                new RpcMethod.Unary("UserGet", Access.CHECKED_BY_METHOD, this::user),
-                new RpcMethod.Unary("UserList", Access.ROOT, this::users),
-                change("UserDelete", 1101),
-                new RpcMethod.Unary("UserChangePassword", Access.ROOT, this::changePassword),
-                change("UserGrantRole", 1104),
-                change("UserRevokeRole", 1105),
-                change("RoleAdd", 1200),
-                new RpcMethod.Unary("RoleGet", Access.CHECKED_BY_METHOD, this::role),
-                new RpcMethod.Unary("RoleList", Access.ROOT, this::roles),
-                change("RoleDelete", 1201),
-                change("RoleGrantPermission", 1203),
-                change("RoleRevokePermission", 1204));
+                Calls.admitted(Method.AUTH_STATUS, this::status),
+                Calls.passed(Method.AUTHENTICATE, this::authenticate),
+                change(Method.AUTH_ENABLE),
+                change(Method.AUTH_DISABLE),
+                Calls.passed(Method.USER_ADD, this::addUser),
+                Calls.passed(Method.USER_GET, this::user),
+                Calls.admitted(Method.USER_LIST, this::users),
+                change(Method.USER_DELETE),
+                Calls.passed(Method.USER_CHANGE_PASSWORD, this::changePassword),
+                change(Method.USER_GRANT_ROLE),
+                change(Method.USER_REVOKE_ROLE),
+                change(Method.ROLE_ADD),
+                Calls.passed(Method.ROLE_GET, this::role),
+                Calls.admitted(Method.ROLE_LIST, this::roles),
+                change(Method.ROLE_DELETE),
+                change(Method.ROLE_GRANT_PERMISSION),
+                change(Method.ROLE_REVOKE_PERMISSION));
     }
 
     // ------------------------------------------------------------ logins
@@ -71,44 +75,47 @@ public final class AuthService implements RpcService {
 
     private void authenticate(RpcContext context, Bytes message, UnaryReply reply) {
         Calls.answer(
-                member.authenticate(WireReader.findText(1, message), WireReader.findText(2, message)),
+                member.authenticate(WireReader.findText(1, message), WireReader.findText(2, message), context.caller()),
                 reply,
                 token -> begin().string(2, token).toBytes());
     }
 
     // ------------------------------------------------------------ changes
 
-    /**
-     * Returns a method whose requests are commands.
-     *
-     * @param field the number of the request in etcd's {@code InternalRaftRequest}
-     */
-    private RpcMethod change(String name, int field) {
-        return new RpcMethod.Unary(
-                name,
-                Access.ROOT,
-                (context, message, reply) -> answer(
-                        propose(Objects.requireNonNull(AuthCommand.decode(field, message), name), context), reply));
+    /** Returns a method whose requests are commands. */
+    private RpcMethod change(Method method) {
+        return Calls.passed(
+                method, (context, message, reply) -> answer(propose(decode(method, message), context), reply));
+    }
+
+    private static AuthCommand decode(Method method, Bytes message) {
+        return Objects.requireNonNull(AuthCommand.decode(method.field(), message));
     }
 
     private void addUser(RpcContext context, Bytes message, UnaryReply reply) {
-        var request = (AuthCommand.UserAdd) Objects.requireNonNull(AuthCommand.decode(1100, message));
-        var hash = request.noPassword()
-                ? CompletableFuture.completedFuture("")
-                : member.hashPassword(WireReader.findText(2, message));
+        var request = (AuthCommand.UserAdd) decode(Method.USER_ADD, message);
         answer(
-                hash.thenCompose(hashed ->
-                        propose(new AuthCommand.UserAdd(request.name(), request.noPassword(), hashed), context)),
+                request.noPassword()
+                        ? propose(new AuthCommand.UserAdd(request.name(), true, ""), context)
+                        : member.proposeWithPassword(
+                                WireReader.findText(2, message),
+                                hash -> new AuthCommand.UserAdd(request.name(), false, hash),
+                                context.caller()),
                 reply);
     }
 
     private void changePassword(RpcContext context, Bytes message, UnaryReply reply) {
-        var name = WireReader.findText(1, message);
+        var request = (AuthCommand.UserChangePassword) decode(Method.USER_CHANGE_PASSWORD, message);
         var password = WireReader.findText(2, message);
         // As in etcd, a client may send a hash instead of a password.
-        var given = WireReader.findText(3, message);
-        var hash = password.isEmpty() ? CompletableFuture.completedFuture(given) : member.hashPassword(password);
-        answer(hash.thenCompose(hashed -> propose(new AuthCommand.UserChangePassword(name, hashed), context)), reply);
+        answer(
+                password.isEmpty()
+                        ? propose(request, context)
+                        : member.proposeWithPassword(
+                                password,
+                                hash -> new AuthCommand.UserChangePassword(request.name(), hash),
+                                context.caller()),
+                reply);
     }
 
     private CompletableFuture<ApplyResult> propose(AuthCommand command, RpcContext context) {
@@ -124,14 +131,13 @@ public final class AuthService implements RpcService {
     /** Every user may see its own roles. */
     private void user(RpcContext context, Bytes message, UnaryReply reply) {
         var name = WireReader.findText(1, message);
-        read(reply, () -> {
-            var caller = context.caller();
-            var refusal = member.auth().checkRoot(caller);
-            if (refusal != null && !name.equals(caller.username())) {
-                throw new RequestException(refusal);
-            }
-            return names(found(member.auth().rolesOf(name), ErrorCode.USER_NOT_FOUND));
-        });
+        read(
+                Method.USER_GET,
+                RequestText.text("name", name),
+                caller -> name.equals(caller.username()),
+                context,
+                reply,
+                () -> names(found(member.auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
     }
 
     private void users(RpcContext context, Bytes message, UnaryReply reply) {
@@ -142,13 +148,9 @@ public final class AuthService implements RpcService {
     /** Every user may see the permissions of its own roles. */
     private void role(RpcContext context, Bytes message, UnaryReply reply) {
         var name = WireReader.findText(1, message);
-        read(reply, () -> {
-            var caller = context.caller();
-            var refusal = member.auth().checkRoot(caller);
-            var own = member.auth().rolesOf(caller.username()).orElse(List.of());
-            if (refusal != null && !own.contains(name)) {
-                throw new RequestException(refusal);
-            }
+        Predicate<Caller> own = caller ->
+                member.auth().rolesOf(caller.username()).orElse(List.of()).contains(name);
+        read(Method.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
             var out = begin();
             found(member.auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
                     .forEach(permission -> out.message(2, permission::writeTo));
@@ -168,6 +170,18 @@ public final class AuthService implements RpcService {
 
     private void read(UnaryReply reply, Answer answer) {
         Calls.answer(member.linearizableRead(), reply, read -> answer.write().toBytes());
+    }
+
+    /** Answers a request for root, or for the user whose own data it asks for. */
+    private void read(
+            Method method, String text, Predicate<Caller> own, RpcContext context, UnaryReply reply, Answer answer) {
+        var caller = context.caller();
+        var admitted = member.linearizableRead()
+                .thenCompose(read -> member.admit(
+                        Request.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
+                        caller,
+                        () -> CompletableFuture.completedFuture(answer.write())));
+        Calls.answer(admitted, reply, WireWriter::toBytes);
     }
 
     private WireWriter names(List<String> names) {

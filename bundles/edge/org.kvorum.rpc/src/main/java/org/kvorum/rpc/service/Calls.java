@@ -4,15 +4,29 @@ package org.kvorum.rpc.service;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Access;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.UnaryHandler;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 
 /** Sends the answers of the member as replies. */
 final class Calls {
     private Calls() {}
+
+    /** Returns a method whose calls the gate admits, by the facts of the table. */
+    static RpcMethod admitted(Method method, UnaryHandler handler) {
+        return new RpcMethod.Unary(method.name(), method.access(), handler);
+    }
+
+    /** Returns a method whose handler passes the caller to the member, which admits the request. */
+    static RpcMethod passed(Method method, UnaryHandler handler) {
+        return new RpcMethod.Unary(method.name(), Access.CHECKED_BY_METHOD, handler);
+    }
 
     /** Encodes and sends the result when it is complete. Sends the error if the result fails or the encoder throws. */
     static <T> void answer(CompletableFuture<T> result, UnaryReply reply, Function<T, Bytes> encoder) {

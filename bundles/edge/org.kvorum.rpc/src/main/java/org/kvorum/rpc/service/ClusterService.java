@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -42,11 +42,11 @@ public final class ClusterService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("MemberAdd", Access.ROOT, this::add),
-                new RpcMethod.Unary("MemberRemove", Access.ROOT, this::remove),
-                new RpcMethod.Unary("MemberUpdate", Access.ROOT, this::update),
-                new RpcMethod.Unary("MemberList", Access.USERS, this::list),
-                new RpcMethod.Unary("MemberPromote", Access.ROOT, this::promote));
+                Calls.passed(Method.MEMBER_ADD, this::add),
+                Calls.passed(Method.MEMBER_REMOVE, this::remove),
+                Calls.passed(Method.MEMBER_UPDATE, this::update),
+                Calls.admitted(Method.MEMBER_LIST, this::list),
+                Calls.passed(Method.MEMBER_PROMOTE, this::promote));
     }
 
     private void add(RpcContext context, Bytes message, UnaryReply reply) {
@@ -61,7 +61,7 @@ public final class ClusterService implements RpcService {
             }
         }
         boolean asLearner = learner;
-        answer(reply, () -> member.addMember(MemberUrls.normalized(peerUrls), asLearner), change -> {
+        answer(reply, () -> member.addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()), change -> {
             var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
             change.member().ifPresent(added -> out.message(2, body -> write(body, added)));
             return members(out, 3, change.members());
@@ -70,7 +70,7 @@ public final class ClusterService implements RpcService {
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(1, message);
-        answer(reply, () -> member.removeMember(id), this::members);
+        answer(reply, () -> member.removeMember(id, context.caller()), this::members);
     }
 
     /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
@@ -86,7 +86,10 @@ public final class ClusterService implements RpcService {
             }
         }
         long changed = id;
-        answer(reply, () -> member.updateMember(changed, MemberUrls.normalized(peerUrls)), this::members);
+        answer(
+                reply,
+                () -> member.updateMember(changed, MemberUrls.normalized(peerUrls), context.caller()),
+                this::members);
     }
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {

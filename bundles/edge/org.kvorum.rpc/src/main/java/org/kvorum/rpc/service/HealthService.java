@@ -4,9 +4,9 @@ package org.kvorum.rpc.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -48,9 +48,12 @@ public final class HealthService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("Check", Access.EVERYBODY, this::check),
-                new RpcMethod.Unary("List", Access.EVERYBODY, this::list),
-                new RpcMethod.ServerStreaming("Watch", Access.EVERYBODY, (context, responses) -> new Watch(responses)));
+                Calls.admitted(Method.HEALTH_CHECK, this::check),
+                Calls.admitted(Method.HEALTH_LIST, this::list),
+                new RpcMethod.ServerStreaming(
+                        Method.HEALTH_WATCH.name(),
+                        Method.HEALTH_WATCH.access(),
+                        (context, responses) -> new Watch(responses)));
     }
 
     private void check(RpcContext context, Bytes message, UnaryReply reply) {

@@ -10,6 +10,7 @@ import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -50,15 +51,15 @@ public final class KvService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("Range", Access.CHECKED_BY_METHOD, this::range),
+                Calls.passed(Method.RANGE, this::range),
                 new RpcMethod.ServerStreaming(
-                        "RangeStream",
+                        Method.RANGE_STREAM.name(),
                         Access.CHECKED_BY_METHOD,
                         (context, out) -> new RangeStream(member, responses, requestBytesMax, context, out)),
-                new RpcMethod.Unary("Put", Access.CHECKED_BY_METHOD, this::put),
-                new RpcMethod.Unary("DeleteRange", Access.CHECKED_BY_METHOD, this::deleteRange),
-                new RpcMethod.Unary("Txn", Access.CHECKED_BY_METHOD, this::txn),
-                new RpcMethod.Unary("Compact", Access.ROOT, this::compact));
+                Calls.passed(Method.PUT, this::put),
+                Calls.passed(Method.DELETE_RANGE, this::deleteRange),
+                Calls.passed(Method.TXN, this::txn),
+                Calls.passed(Method.COMPACT, this::compact));
     }
 
     private void range(RpcContext context, Bytes message, UnaryReply reply) {

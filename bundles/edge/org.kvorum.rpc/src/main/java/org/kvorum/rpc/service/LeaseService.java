@@ -12,6 +12,7 @@ import org.kvorum.api.auth.Access;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
@@ -48,14 +49,14 @@ public final class LeaseService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("LeaseGrant", Access.USERS, this::grant),
-                new RpcMethod.Unary("LeaseRevoke", Access.USERS, this::revoke),
+                Calls.passed(Method.LEASE_GRANT, this::grant),
+                Calls.passed(Method.LEASE_REVOKE, this::revoke),
                 new RpcMethod.Bidirectional(
-                        "LeaseKeepAlive",
+                        Method.LEASE_KEEP_ALIVE.name(),
                         Access.CHECKED_BY_METHOD,
                         (context, responses) -> new KeepAlive(context, responses)),
-                new RpcMethod.Unary("LeaseTimeToLive", Access.USERS, this::timeToLive),
-                new RpcMethod.Unary("LeaseLeases", Access.USERS, this::leases));
+                Calls.passed(Method.LEASE_TIME_TO_LIVE, this::timeToLive),
+                Calls.passed(Method.LEASE_LEASES, this::leases));
     }
 
     private void grant(RpcContext context, Bytes message, UnaryReply reply) {

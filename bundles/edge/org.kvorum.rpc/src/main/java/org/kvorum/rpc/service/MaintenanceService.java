@@ -5,12 +5,15 @@ import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -46,26 +49,28 @@ public final class MaintenanceService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("Alarm", Access.CHECKED_BY_METHOD, this::alarm),
-                new RpcMethod.Unary("Status", Access.USERS, this::status),
-                new RpcMethod.Unary("Defragment", Access.ROOT, this::defragment),
-                new RpcMethod.Unary("Hash", Access.ROOT, this::hash),
-                new RpcMethod.Unary("HashKV", Access.ROOT, this::hashKv),
+                Calls.passed(Method.ALARM, this::alarm),
+                Calls.admitted(Method.STATUS, this::status),
+                Calls.passed(Method.DEFRAGMENT, this::defragment),
+                Calls.admitted(Method.HASH, this::hash),
+                Calls.admitted(Method.HASH_KV, this::hashKv),
                 new RpcMethod.ServerStreaming(
-                        "Snapshot", Access.ROOT, (context, responses) -> new SnapshotStream(member, responses)),
-                new RpcMethod.Unary("MoveLeader", Access.ROOT, this::moveLeader),
-                new RpcMethod.Unary("Downgrade", Access.ROOT, this::downgrade));
+                        Method.SNAPSHOT.name(),
+                        Access.CHECKED_BY_METHOD,
+                        (context, responses) -> new SnapshotStream(member, context, responses)),
+                Calls.passed(Method.MOVE_LEADER, this::moveLeader),
+                Calls.passed(Method.DOWNGRADE, this::downgrade));
     }
 
     private void alarm(RpcContext context, Bytes message, UnaryReply reply) {
         var request = AlarmRequest.decode(message);
         var caller = context.caller();
-        var auth = member.auth();
-        if (Calls.refused(request.action() == GET ? auth.checkUser(caller) : auth.checkRoot(caller), reply)) {
-            return;
-        }
         if (request.action() > DEACTIVATE || request.action() < GET) {
-            reply.send(headers.only(member.store().revision()));
+            var nothing = member.admit(
+                    Request.of(request),
+                    caller,
+                    () -> CompletableFuture.completedFuture(member.store().revision()));
+            Calls.answer(nothing, reply, headers::only);
         } else {
             Calls.answer(member.propose(request, caller), reply, result -> {
                 var changed = (ApplyResult.Alarms) result;
@@ -75,7 +80,8 @@ public final class MaintenanceService implements RpcService {
     }
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
-        Calls.answer(member.moveLeader(WireReader.findNumber(1, message)), reply, done -> Bytes.EMPTY);
+        Calls.answer(
+                member.moveLeader(WireReader.findNumber(1, message), context.caller()), reply, done -> Bytes.EMPTY);
     }
 
     private void downgrade(RpcContext context, Bytes message, UnaryReply reply) {
@@ -94,10 +100,11 @@ public final class MaintenanceService implements RpcService {
             reply.fail(RpcException.of(ErrorCode.UNKNOWN_METHOD));
             return;
         }
-        Calls.answer(member.downgrade(actions[action], target), reply, clusterVersion -> headers.begin(
-                        member.store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
-                .string(2, majorMinor(clusterVersion))
-                .toBytes());
+        Calls.answer(
+                member.downgrade(actions[action], target, context.caller()), reply, clusterVersion -> headers.begin(
+                                member.store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
+                        .string(2, majorMinor(clusterVersion))
+                        .toBytes());
     }
 
     private static String majorMinor(String version) {
@@ -153,7 +160,7 @@ public final class MaintenanceService implements RpcService {
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.defragment(), reply, done -> Bytes.EMPTY);
+        Calls.answer(member.defragment(context.caller()), reply, done -> Bytes.EMPTY);
     }
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {

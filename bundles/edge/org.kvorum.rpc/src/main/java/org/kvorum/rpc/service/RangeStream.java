@@ -8,6 +8,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -66,7 +67,9 @@ final class RangeStream implements RequestStream {
             return;
         }
         chunkKeys = limited(request, FIRST_KEYS);
-        take(request, member.range(part(request, request.key(), request.revision(), false), context.caller()));
+        var first = member.range(part(request, request.key(), request.revision(), false), context.caller());
+        // The limits are for the whole read. The first chunk comes before, because it waits for the latest permissions.
+        take(request, first.thenCompose(rows -> member.admit(Request.of(request), context.caller(), () -> first)));
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.bytes.Bytes;
@@ -28,6 +29,7 @@ final class SnapshotStream implements RequestStream {
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     private final Member member;
+    private final RpcContext context;
     private final ResponseStream out;
     private final MessageDigest digest = sha256();
 
@@ -42,7 +44,8 @@ final class SnapshotStream implements RequestStream {
 
     private String version = "";
 
-    SnapshotStream(Member member, ResponseStream out) {
+    SnapshotStream(Member member, RpcContext context, ResponseStream out) {
+        this.context = context;
         this.member = member;
         this.out = out;
     }
@@ -55,7 +58,7 @@ final class SnapshotStream implements RequestStream {
             out.fail(RpcException.of(e));
             return;
         }
-        var unused = member.snapshot().whenComplete((opened, failure) -> {
+        var unused = member.snapshot(context.caller()).whenComplete((opened, failure) -> {
             if (failure != null) {
                 out.fail(RpcException.of(failure));
             } else {

@@ -7,37 +7,30 @@ import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.rpc.limits.Accounts;
-import org.kvorum.rpc.limits.StreamWatches;
 
 /** {@code etcdserverpb.Watch}. */
 public final class WatchService implements RpcService {
 
-    /** The id in the answer to a request whose watch was not created. */
-    private static final long NO_WATCH = -1;
-
     private final Member member;
-    private final Accounts accounts;
     private final WatchTimes times;
     private final Headers headers;
 
     /** Creates the service. */
-    public WatchService(Member member, Accounts accounts, WatchTimes times) {
+    public WatchService(Member member, WatchTimes times) {
         this.times = times;
         this.member = member;
-        this.accounts = accounts;
         this.headers = new Headers(member);
     }
 
@@ -48,18 +41,15 @@ public final class WatchService implements RpcService {
 
     @Override
     public List<RpcMethod> methods() {
-        return List.of(new RpcMethod.Bidirectional("Watch", Access.CHECKED_BY_METHOD, this::open));
+        return List.of(new RpcMethod.Bidirectional(Method.WATCH.name(), Access.CHECKED_BY_METHOD, this::open));
     }
 
     private RequestStream open(RpcContext context, ResponseStream responses) {
-        var counted = accounts.watches(context);
-        var sink = new Sink(headers, responses, counted, times);
-        return new Requests(context, member.watches().open(sink), counted, sink, responses);
+        return new Requests(context, member.watches().open(new Sink(headers, responses, times)), responses);
     }
 
     /** Passes the requests of a stream to the hub. */
-    private record Requests(
-            RpcContext context, WatchStream watches, StreamWatches counted, Sink sink, ResponseStream responses)
+    private record Requests(RpcContext context, WatchStream watches, ResponseStream responses)
             implements RequestStream {
         @Override
         public void next(Bytes request) {
@@ -74,20 +64,11 @@ public final class WatchService implements RpcService {
         private void take(Bytes message) {
             var request = WatchRequest.decode(message, context.caller());
             if (request.create() != null) {
-                create(request.create());
+                watches.create(request.create());
             } else if (request.cancel() != null) {
                 watches.cancel(request.cancel());
             } else if (request.progress()) {
                 watches.requestProgress();
-            }
-        }
-
-        private void create(WatchCreate request) {
-            var refusal = counted.add();
-            if (refusal == null) {
-                watches.create(request);
-            } else {
-                sink.refuse(refusal);
             }
         }
 
@@ -98,7 +79,6 @@ public final class WatchService implements RpcService {
         @Override
         public void cancelled() {
             watches.close();
-            counted.close();
         }
 
         @Override
@@ -107,24 +87,22 @@ public final class WatchService implements RpcService {
         }
     }
 
-    /** Collects the messages between two flushes, so that they are sent in one frame. Hub loop only, except {@link #refuse}. */
+    /** Collects the messages between two flushes, so that they are sent in one frame. Hub loop only. */
     private static final class Sink implements WatchSink {
         private static final int BATCH_BYTES = 64 * 1024;
 
         private final Headers headers;
         private final ResponseStream responses;
-        private final StreamWatches counted;
         private final WatchTimes times;
         private List<Bytes> batch = new ArrayList<>(4);
         private int batchBytes;
         private int batchEvents;
         private boolean batchAnswers;
 
-        Sink(Headers headers, ResponseStream responses, StreamWatches counted, WatchTimes times) {
+        Sink(Headers headers, ResponseStream responses, WatchTimes times) {
             this.times = times;
             this.headers = headers;
             this.responses = responses;
-            this.counted = counted;
         }
 
         @Override
@@ -132,22 +110,8 @@ public final class WatchService implements RpcService {
             return responses.isReady();
         }
 
-        /** Answers a request to create a watch that is not allowed. */
-        void refuse(String reason) {
-            responses.send(headers.begin(0, 4 * reason.length() + 64)
-                    .varint(2, NO_WATCH)
-                    .bool(3, true)
-                    .bool(4, true)
-                    .string(6, reason)
-                    .toBytes());
-        }
-
         @Override
         public void send(WatchMessage message) {
-            // After a compaction, the id of the watch stays in use until the client cancels it.
-            if (message.canceled() && message.compactRevision() == 0) {
-                counted.remove();
-            }
             var encoded = encode(message);
             batch.add(encoded);
             batchBytes += encoded.length();

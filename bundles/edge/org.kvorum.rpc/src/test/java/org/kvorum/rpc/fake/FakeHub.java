@@ -123,6 +123,11 @@ public final class FakeHub implements WatchHub {
         }
 
         @Override
+        public void refuse(WatchCreate request, String reason) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public synchronized void cancel(long watchId) {
             if (watchers.remove(watchId) != null) {
                 sink.send(control(1, watchId, false, true, ""));

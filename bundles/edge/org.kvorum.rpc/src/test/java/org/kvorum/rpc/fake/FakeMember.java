@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
@@ -34,11 +36,13 @@ import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
@@ -293,13 +297,19 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<String> authenticate(String username, String password) {
+    public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
         return CompletableFuture.failedFuture(new RequestException(ErrorCode.AUTH_NOT_ENABLED));
     }
 
     @Override
-    public CompletableFuture<String> hashPassword(String password) {
-        return CompletableFuture.completedFuture("");
+    public CompletableFuture<ApplyResult> proposeWithPassword(
+            String password, Function<String, AuthCommand> command, Caller caller) {
+        return propose(command.apply(""), caller);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
     }
 
     @Override
@@ -317,7 +327,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Void> defragment() {
+    public CompletableFuture<Void> defragment(Caller caller) {
         return CompletableFuture.completedFuture(null);
     }
 
@@ -476,7 +486,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean asLearner) {
+    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean asLearner, Caller caller) {
         return changed(() -> {
             var added = new MemberInfo(ADDED, "", peerUrls, List.of(), asLearner);
             others.put(ADDED, added);
@@ -485,7 +495,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<MemberChange> removeMember(long id) {
+    public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
         return changed(() -> {
             known(id);
             others.remove(id);
@@ -494,7 +504,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls) {
+    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller) {
         return changed(() -> {
             var old = known(id);
             var updated = new MemberInfo(id, old.name(), peerUrls, old.clientUrls(), old.learner());
@@ -544,7 +554,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Void> moveLeader(long transferee) {
+    public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
         if (leader != ID) {
             return CompletableFuture.failedFuture(new RequestException(ErrorCode.NOT_LEADER));
         }
@@ -556,7 +566,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<String> downgrade(DowngradeAction action, String version) {
+    public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
         if (action != DowngradeAction.CANCEL && !version.equals("3.6.0")) {
             return CompletableFuture.failedFuture(new RequestException(ErrorCode.INVALID_DOWNGRADE_TARGET_VERSION));
         }
@@ -584,7 +594,7 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<SnapshotImage> snapshot() {
+    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
         var error = failure;
         if (error != null) {
             return CompletableFuture.failedFuture(new RequestException(error));

@@ -23,7 +23,6 @@ import org.kvorum.rpc.call.SlowCalls;
 import org.kvorum.rpc.fake.FakeMember;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.Exchange;
-import org.kvorum.rpc.limits.Accounts;
 
 /** The transport's side of a call. Records the requests to it, and has configurable answers. */
 final class FakeCall implements Exchange {
@@ -38,8 +37,7 @@ final class FakeCall implements Exchange {
         var mounts = new Mounts(Metrics.none());
         mounts.mount(new One(service, called));
         var member = new FakeMember();
-        var accounts = new Accounts(member, Metrics.none(), System::nanoTime);
-        var gate = new MemberGate(member, Metrics.none(), new NoLoop(), Duration.ofSeconds(1), accounts, null);
+        var gate = new MemberGate(member, Metrics.none(), new NoLoop(), Duration.ofSeconds(1));
         var slowCalls = new SlowCalls(slow, InstantSource.fixed(Instant.EPOCH), () -> 0);
         method = service + "/" + called.name();
         return new GrpcMethods(mounts, gate, slowCalls, new LongAnswers(1 << 20), System::nanoTime).open(this);
@@ -66,8 +64,8 @@ final class FakeCall implements Exchange {
     }
 
     @Override
-    public String certificateUser() {
-        return "";
+    public @Nullable String certificateUser() {
+        return null;
     }
 
     @Override

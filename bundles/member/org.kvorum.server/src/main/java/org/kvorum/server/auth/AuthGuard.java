@@ -13,7 +13,7 @@ public record AuthGuard(Permissions permissions, CommandExecutor next) implement
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {
         if (permissions.auth().isEnabled()) {
-            var refusal = permissions.check(request.command(), caller(request));
+            var refusal = permissions.checkAtApply(request.command(), caller(request));
             if (refusal != null) {
                 return new Outcome.Refused(refusal);
             }
@@ -22,7 +22,7 @@ public record AuthGuard(Permissions permissions, CommandExecutor next) implement
     }
 
     private static Caller caller(Envelope request) {
-        return request.username().isEmpty()
+        return request.username().isEmpty() && request.authRevision() == 0
                 ? Caller.unknown()
                 : Caller.user(request.username(), request.authRevision(), "");
     }

@@ -2,13 +2,14 @@
 package org.kvorum.server.auth;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
@@ -32,7 +33,7 @@ public final class Logins implements AutoCloseable {
     private final Supplier<CompletableFuture<Void>> linearizableRead;
     private final Function<Command, CompletableFuture<ApplyResult>> propose;
     private final Supplier<EventLoop> newLoop;
-    private final AtomicInteger waiting = new AtomicInteger();
+    private final LoginQueue<Job<?>> waiting = new LoginQueue<>(WAITING_MAX);
     private @Nullable EventLoop loop;
     private boolean closed;
 
@@ -54,12 +55,12 @@ public final class Logins implements AutoCloseable {
     }
 
     /** Logs a user in; completes with a token. */
-    public CompletableFuture<String> authenticate(String username, String password) {
-        return linearizableRead.get().thenCompose(done -> attempt(username, password));
+    public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
+        return linearizableRead.get().thenCompose(done -> attempt(username, password, caller));
     }
 
-    private CompletableFuture<String> attempt(String username, String password) {
-        return run(() -> {
+    private CompletableFuture<String> attempt(String username, String password, Caller caller) {
+        return run(caller, username, () -> {
                     long revision = auth.revision();
                     var refusal = auth.checkPassword(username, password);
                     if (refusal != null) {
@@ -67,15 +68,15 @@ public final class Logins implements AutoCloseable {
                     }
                     return revision;
                 })
-                .thenCompose(revision -> register(username, password, revision));
+                .thenCompose(revision -> register(username, password, caller, revision));
     }
 
-    private CompletableFuture<String> register(String username, String password, long checkedRevision) {
+    private CompletableFuture<String> register(String username, String password, Caller caller, long checkedRevision) {
         var seed = auth.newSeed();
         return propose.apply(new AuthCommand.Authenticate(username, seed)).thenCompose(result -> {
             if (auth.revision() != checkedRevision) {
                 // The password may have changed meanwhile.
-                return attempt(username, password);
+                return attempt(username, password, caller);
             }
             return CompletableFuture.completedFuture(
                     auth.issue(username, seed, ((ApplyResult.LoggedIn) result).index()));
@@ -83,32 +84,36 @@ public final class Logins implements AutoCloseable {
     }
 
     /** Returns the hash of a new password. */
-    public CompletableFuture<String> hash(String password) {
+    public CompletableFuture<String> hash(String password, Caller caller) {
         return AuthStore.PASSWORD_BYTES_MAX < password.getBytes(StandardCharsets.UTF_8).length
                 ? CompletableFuture.failedFuture(new RequestException(ErrorCode.PASSWORD_TOO_LONG))
-                : run(() -> auth.hash(password));
+                : run(caller, "", () -> auth.hash(password));
     }
 
-    private <T> CompletableFuture<T> run(Callable<T> job) {
-        if (WAITING_MAX < waiting.incrementAndGet()) {
-            waiting.decrementAndGet();
-            return CompletableFuture.failedFuture(new RequestException(ErrorCode.TOO_MANY_REQUESTS));
-        }
-        var result = new CompletableFuture<T>();
-        var unused = result.whenComplete((value, failure) -> waiting.decrementAndGet());
-        var target = loop();
-        if (target == null) {
-            result.completeExceptionally(new RequestException(ErrorCode.STOPPED));
-            return result;
-        }
-        target.execute(() -> {
+    private record Job<T>(Callable<T> work, CompletableFuture<T> result) {
+        void run() {
             try {
-                result.complete(job.call());
+                result.complete(work.call());
             } catch (Exception e) {
                 result.completeExceptionally(e);
             }
-        });
-        return result;
+        }
+    }
+
+    private <T> CompletableFuture<T> run(Caller caller, String username, Callable<T> work) {
+        var target = loop();
+        if (target == null) {
+            return CompletableFuture.failedFuture(new RequestException(ErrorCode.STOPPED));
+        }
+        var job = new Job<>(work, new CompletableFuture<>());
+        var refused = waiting.add(caller.call() == null ? "" : caller.call().remoteHost(), username, job);
+        if (refused != null) {
+            refused.result().completeExceptionally(new RequestException(ErrorCode.TOO_MANY_REQUESTS));
+        } else {
+            // There is one task for each job that waits.
+            target.execute(() -> Objects.requireNonNull(waiting.poll()).run());
+        }
+        return job.result();
     }
 
     private synchronized @Nullable EventLoop loop() {

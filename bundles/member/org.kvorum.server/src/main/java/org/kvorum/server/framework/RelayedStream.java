@@ -63,6 +63,11 @@ final class RelayedStream implements WatchStream, WatchSink {
     }
 
     @Override
+    public void refuse(WatchCreate request, String reason) {
+        ask(stream -> stream.refuse(request, reason));
+    }
+
+    @Override
     public void cancel(long watchId) {
         ask(stream -> stream.cancel(watchId));
     }

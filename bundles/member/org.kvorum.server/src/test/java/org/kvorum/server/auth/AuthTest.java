@@ -71,7 +71,7 @@ final class AuthTest {
     }
 
     private static void addUser(Member member, String name, String role) throws Exception {
-        change(member, new AuthCommand.UserAdd(name, false, get(member.hashPassword(name))));
+        get(member.proposeWithPassword(name, hash -> new AuthCommand.UserAdd(name, false, hash), Caller.process()));
         change(member, new AuthCommand.UserGrantRole(name, role));
     }
 
@@ -84,7 +84,7 @@ final class AuthTest {
     }
 
     private static Caller logIn(Member member, String name) throws Exception {
-        return member.auth().identify(get(member.authenticate(name, name)), "");
+        return member.auth().identify(get(member.authenticate(name, name, Caller.process())), "");
     }
 
     private static void assertRefused(ErrorCode error, CompletableFuture<?> answer) {
@@ -134,7 +134,8 @@ final class AuthTest {
                 ErrorCode.REQUEST_TOO_LARGE,
                 propose(member, new AuthCommand.UserAdd(name, true, ""), Caller.process()));
         assertRefused(ErrorCode.REQUEST_TOO_LARGE, propose(member, new AuthCommand.RoleAdd(name), Caller.process()));
-        assertThat(get(member.raftLog(1, 1000))).allMatch(entry -> entry.data().length() < name.length());
+        assertThat(get(member.raftLog(1, 1000, Caller.process())))
+                .allMatch(entry -> entry.data().length() < name.length());
     }
 
     @Test
@@ -248,24 +249,25 @@ final class AuthTest {
         begin("a", "b", "c");
         var leader = cluster.leader();
         var follower = cluster.follower();
-        var token = get(follower.authenticate("alice", "alice"));
+        var token = get(follower.authenticate("alice", "alice", Caller.process()));
         get(leader.linearizableRead());
         var alice = leader.auth().identify(token, "");
         assertThat(alice.username()).isEqualTo("alice");
         get(propose(follower, write("a5", 0, false), alice));
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(follower, write("b5", 0, false), alice));
-        assertRefused(ErrorCode.AUTH_FAILED, follower.authenticate("alice", "bob"));
+        assertRefused(ErrorCode.AUTH_FAILED, follower.authenticate("alice", "bob", Caller.process()));
         await(() -> cluster.members().stream()
                         .map(member -> member.auth().revision())
                         .distinct()
                         .count()
                 == 1);
 
-        change(leader, new AuthCommand.UserChangePassword("alice", get(leader.hashPassword("new"))));
+        get(leader.proposeWithPassword(
+                "new", hash -> new AuthCommand.UserChangePassword("alice", hash), Caller.process()));
         get(follower.linearizableRead());
         assertThat(follower.auth().identify(token, "").kind()).isEqualTo(Caller.Kind.REJECTED);
-        assertRefused(ErrorCode.AUTH_OLD_REVISION, propose(follower, write("a5", 0, false), alice));
-        get(follower.authenticate("alice", "new"));
+        assertRefused(ErrorCode.INVALID_AUTH_TOKEN, propose(follower, write("a5", 0, false), alice));
+        get(follower.authenticate("alice", "new", Caller.process()));
     }
 
     @Test
@@ -287,7 +289,10 @@ final class AuthTest {
     void refusesInvalidPasswordsAndTokensOptions() throws Exception {
         begin("m");
         var member = cluster.member("m");
-        assertRefused(ErrorCode.PASSWORD_TOO_LONG, member.hashPassword("0".repeat(73)));
-        assertRefused(ErrorCode.AUTH_FAILED, member.authenticate("nobody", ""));
+        assertRefused(
+                ErrorCode.PASSWORD_TOO_LONG,
+                member.proposeWithPassword(
+                        "0".repeat(73), hash -> new AuthCommand.UserAdd("long", false, hash), Caller.process()));
+        assertRefused(ErrorCode.AUTH_FAILED, member.authenticate("nobody", "", Caller.process()));
     }
 }

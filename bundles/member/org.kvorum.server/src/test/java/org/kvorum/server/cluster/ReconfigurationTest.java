@@ -49,11 +49,11 @@ class ReconfigurationTest {
         cluster().found("a", "b");
         put(cluster.leader(), "k", "v");
 
-        var added = get(cluster.follower().addMember(List.of(cluster.url("c")), true));
+        var added = get(cluster.follower().addMember(List.of(cluster.url("c")), true, Caller.process()));
         long id = added.member().orElseThrow().id();
         assertThat(added.members()).hasSize(3);
         assertRefused(ErrorCode.LEARNER_NOT_READY, cluster.leader().promoteMember(id, Caller.process()));
-        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(id));
+        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(id, Caller.process()));
 
         var joined = cluster.join("c");
         await(() -> cluster.leader().members().stream()
@@ -65,11 +65,11 @@ class ReconfigurationTest {
         assertThat(promoted.member().map(MemberInfo::learner)).contains(false);
         assertRefused(ErrorCode.MEMBER_NOT_LEARNER, cluster.member("a").promoteMember(id, Caller.process()));
 
-        get(cluster.leader().moveLeader(id));
+        get(cluster.leader().moveLeader(id, Caller.process()));
         assertThat(cluster.leader().memberId()).isEqualTo(id);
         put(cluster.member("a"), "k2", "v");
 
-        get(cluster.member("a").removeMember(id));
+        get(cluster.member("a").removeMember(id, Caller.process()));
         assertThat(get(cluster.node("c").ended())).isInstanceOf(RemovedException.class);
         cluster.forget("c");
         put(cluster.leader(), "k3", "v");
@@ -81,9 +81,9 @@ class ReconfigurationTest {
         cluster().found("a", "b", "c");
         long dead = cluster.member("c").memberId();
         cluster.forget("c");
-        get(cluster.leader().removeMember(dead));
+        get(cluster.leader().removeMember(dead, Caller.process()));
 
-        get(cluster.leader().addMember(List.of(cluster.url("d")), false));
+        get(cluster.leader().addMember(List.of(cluster.url("d")), false, Caller.process()));
         var joined = cluster.join("d");
         put(joined, "k", "v");
 
@@ -95,9 +95,9 @@ class ReconfigurationTest {
         cluster().with("max-learners", "9").found("a");
         var member = cluster.leader();
         var changes = List.of(
-                member.addMember(List.of("http://127.0.0.1:1"), true),
-                member.addMember(List.of("http://127.0.0.1:2"), true),
-                member.addMember(List.of("http://127.0.0.1:3"), true));
+                member.addMember(List.of("http://127.0.0.1:1"), true, Caller.process()),
+                member.addMember(List.of("http://127.0.0.1:2"), true, Caller.process()),
+                member.addMember(List.of("http://127.0.0.1:3"), true, Caller.process()));
 
         for (var change : changes) {
             get(change);
@@ -112,8 +112,8 @@ class ReconfigurationTest {
         var member = cluster.follower();
 
         for (int port = 1; port <= 10; port++) {
-            var added = get(member.addMember(List.of("http://127.0.0.1:" + port), true));
-            get(member.removeMember(added.member().orElseThrow().id()));
+            var added = get(member.addMember(List.of("http://127.0.0.1:" + port), true, Caller.process()));
+            get(member.removeMember(added.member().orElseThrow().id(), Caller.process()));
         }
 
         assertThat(member.members()).hasSize(2);
@@ -124,22 +124,23 @@ class ReconfigurationTest {
         cluster().found("a", "b");
         var member = cluster.follower();
 
-        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.removeMember(7));
+        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.removeMember(7, Caller.process()));
         assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.promoteMember(7, Caller.process()));
-        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.updateMember(7, List.of("http://127.0.0.1:1")));
-        assertRefused(ErrorCode.PEER_URL_EXISTS, member.addMember(List.of(cluster.url("a")), false));
-        assertRefused(ErrorCode.NOT_LEADER, member.moveLeader(cluster.leader().memberId()));
-        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(7));
-        get(cluster.leader().moveLeader(cluster.leader().memberId()));
+        assertRefused(
+                ErrorCode.MEMBER_NOT_FOUND, member.updateMember(7, List.of("http://127.0.0.1:1"), Caller.process()));
+        assertRefused(ErrorCode.PEER_URL_EXISTS, member.addMember(List.of(cluster.url("a")), false, Caller.process()));
+        assertRefused(ErrorCode.NOT_LEADER, member.moveLeader(cluster.leader().memberId(), Caller.process()));
+        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(7, Caller.process()));
+        get(cluster.leader().moveLeader(cluster.leader().memberId(), Caller.process()));
     }
 
     @Test
     void membersConnectToTheNewUrlOfAnUpdatedMember() throws Exception {
         cluster().with("max-learners", "9").found("a");
-        var added = get(cluster.leader().addMember(List.of("http://127.0.0.1:1"), true));
+        var added = get(cluster.leader().addMember(List.of("http://127.0.0.1:1"), true, Caller.process()));
         long id = added.member().orElseThrow().id();
 
-        var updated = get(cluster.leader().updateMember(id, List.of(cluster.url("b"))));
+        var updated = get(cluster.leader().updateMember(id, List.of(cluster.url("b")), Caller.process()));
 
         assertThat(updated.member().map(MemberInfo::peerUrls)).contains(List.of(cluster.url("b")));
         assertThat(cluster.join("b").memberId()).isEqualTo(id);
@@ -175,7 +176,7 @@ class ReconfigurationTest {
     @Test
     void learnersArePromotedAutomaticallyIfConfigured() throws Exception {
         cluster().with("auto-promote-learners", "true").found("a");
-        get(cluster.leader().addMember(List.of(cluster.url("b")), true));
+        get(cluster.leader().addMember(List.of(cluster.url("b")), true, Caller.process()));
 
         cluster.join("b");
 
@@ -186,10 +187,12 @@ class ReconfigurationTest {
     void changesAreRefusedUntilMembersHaveBeenHealthyForAWhile() throws Exception {
         cluster().with("strict-reconfig-check", "true").found("a", "b", "c");
 
-        assertRefused(ErrorCode.UNHEALTHY, cluster.leader().addMember(List.of("http://127.0.0.1:1"), false));
         assertRefused(
                 ErrorCode.UNHEALTHY,
-                cluster.leader().removeMember(cluster.follower().memberId()));
+                cluster.leader().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
+        assertRefused(
+                ErrorCode.UNHEALTHY,
+                cluster.leader().removeMember(cluster.follower().memberId(), Caller.process()));
     }
 
     @Test
@@ -203,19 +206,26 @@ class ReconfigurationTest {
     void aDowngradeLowersTheClusterVersionAndCancellingItRaisesIt() throws Exception {
         cluster().found("a");
         var member = cluster.leader();
-        assertRefused(ErrorCode.WRONG_DOWNGRADE_VERSION_FORMAT, member.downgrade(DowngradeAction.VALIDATE, "x"));
-        assertRefused(ErrorCode.INVALID_DOWNGRADE_TARGET_VERSION, member.downgrade(DowngradeAction.ENABLE, "3.5.0"));
-        assertThat(get(member.downgrade(DowngradeAction.VALIDATE, "3.6.9"))).isEqualTo("3.7.0");
-        assertThat(get(member.downgrade(DowngradeAction.CANCEL, ""))).isEqualTo("3.7.0");
+        assertRefused(
+                ErrorCode.WRONG_DOWNGRADE_VERSION_FORMAT,
+                member.downgrade(DowngradeAction.VALIDATE, "x", Caller.process()));
+        assertRefused(
+                ErrorCode.INVALID_DOWNGRADE_TARGET_VERSION,
+                member.downgrade(DowngradeAction.ENABLE, "3.5.0", Caller.process()));
+        assertThat(get(member.downgrade(DowngradeAction.VALIDATE, "3.6.9", Caller.process())))
+                .isEqualTo("3.7.0");
+        assertThat(get(member.downgrade(DowngradeAction.CANCEL, "", Caller.process())))
+                .isEqualTo("3.7.0");
 
-        get(member.downgrade(DowngradeAction.ENABLE, "3.6"));
+        get(member.downgrade(DowngradeAction.ENABLE, "3.6", Caller.process()));
 
         assertThat(member.downgradeTarget()).isEqualTo("3.6.0");
         await(() -> member.status().clusterVersion().equals("3.6.0"));
         // It follows when the snapshot for the older etcd is on disk.
         await(() -> member.status().storageVersion().equals("3.6.0"));
-        assertRefused(ErrorCode.DOWNGRADE_IN_PROGRESS, member.downgrade(DowngradeAction.VALIDATE, "3.5"));
-        get(member.downgrade(DowngradeAction.CANCEL, ""));
+        assertRefused(
+                ErrorCode.DOWNGRADE_IN_PROGRESS, member.downgrade(DowngradeAction.VALIDATE, "3.5", Caller.process()));
+        get(member.downgrade(DowngradeAction.CANCEL, "", Caller.process()));
         assertThat(member.downgradeTarget()).isEmpty();
     }
 

@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Member;
 import org.kvorum.env.system.SystemEnvironment;
@@ -64,7 +65,7 @@ final class EngineSwitchMeasurement {
         long quietEnd = ticker.nanos() + QUIET_NANOS;
         var before = puts(() -> ticker.nanos() >= quietEnd);
         long start = ticker.nanos();
-        var switched = member.switchEngine(engine);
+        var switched = member.switchEngine(engine, Caller.process());
         var during = puts(switched::isDone);
         switched.join();
         say(

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.StartException;
@@ -39,13 +40,13 @@ final class EngineSwitchTest {
             long acknowledged;
             try (var load = new Load(member)) {
                 load.awaitPuts(2000);
-                get(member.switchEngine(second));
+                get(member.switchEngine(second, Caller.process()));
                 assertOn(member, second);
                 load.awaitPuts(2000);
-                get(member.switchEngine(first));
+                get(member.switchEngine(first, Caller.process()));
                 assertOn(member, first);
                 load.awaitPuts(2000);
-                get(member.switchEngine(second));
+                get(member.switchEngine(second, Caller.process()));
                 load.awaitPuts(500);
                 acknowledged = load.finish();
             }
@@ -62,7 +63,7 @@ final class EngineSwitchTest {
             assertThat(again.status().dbSizeInUseBytes()).isCloseTo(sizeInUse, within(64 << 10));
             put(again, "one more", "v");
 
-            get(again.switchEngine(first));
+            get(again.switchEngine(first, Caller.process()));
             cluster.stop("m");
             assertThat(keys(cluster.restart("m"))).isEqualTo(acknowledged + 1);
             assertOn(cluster.member("m"), first);
@@ -81,7 +82,7 @@ final class EngineSwitchTest {
                 long acknowledged;
                 try (var load = new Load(member, "round" + round + "/")) {
                     load.awaitPuts(500);
-                    get(member.switchEngine(engine));
+                    get(member.switchEngine(engine, Caller.process()));
                     load.awaitPuts(round * 150L);
                     acknowledged = load.finish();
                 }
@@ -114,7 +115,8 @@ final class EngineSwitchTest {
         long term = leader.term();
         try (var load = new Load(leader, "round" + round + "/")) {
             load.awaitPuts(500);
-            get(CompletableFuture.allOf(follower.switchEngine(engine), leader.switchEngine(engine)));
+            get(CompletableFuture.allOf(
+                    follower.switchEngine(engine, Caller.process()), leader.switchEngine(engine, Caller.process())));
             load.awaitPuts(500);
             load.finish();
         }
@@ -134,13 +136,16 @@ final class EngineSwitchTest {
             var member = cluster.found("m").member("m");
             put(member, "k", "v");
             assertRefused(
-                    member.switchEngine("bolt"),
+                    member.switchEngine("bolt", Caller.process()),
                     "the storage engine \"bolt\" is not installed; installed engines: bbolt, memory, xodus");
-            assertRefused(member.switchEngine("xodus"), "the storage engine xodus is already in use");
-            var first = member.switchEngine("memory");
-            assertRefused(member.switchEngine("memory"), "a switch to the storage engine memory is running");
+            assertRefused(member.switchEngine("xodus", Caller.process()), "the storage engine xodus is already in use");
+            var first = member.switchEngine("memory", Caller.process());
+            assertRefused(
+                    member.switchEngine("memory", Caller.process()),
+                    "a switch to the storage engine memory is running");
             get(first);
-            assertRefused(member.switchEngine("memory"), "the storage engine memory is already in use");
+            assertRefused(
+                    member.switchEngine("memory", Caller.process()), "the storage engine memory is already in use");
             assertOn(member, "memory");
         }
     }
@@ -150,14 +155,14 @@ final class EngineSwitchTest {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "xodus")) {
             var member = cluster.found("m").member("m");
             put(member, "k", "v");
-            try (var backup = get(member.snapshot())) {
-                get(member.switchEngine("memory"));
+            try (var backup = get(member.snapshot(Caller.process()))) {
+                get(member.switchEngine("memory", Caller.process()));
                 assertThat(stored()).contains("xodus");
-                assertRefused(member.switchEngine("xodus"), "is still being read");
+                assertRefused(member.switchEngine("xodus", Caller.process()), "is still being read");
                 assertThat(backup.sizeBytes()).isPositive();
             }
             LocalCluster.await(() -> {
-                var again = member.switchEngine("xodus");
+                var again = member.switchEngine("xodus", Caller.process());
                 return again.handle((done, error) -> error == null).join()
                         || member.storage().engine().equals("xodus");
             });
@@ -177,8 +182,8 @@ final class EngineSwitchTest {
                 putMany(member, i, 500);
             }
             // Commit everything to the store, so that the data is copied in several pieces.
-            get(member.defragment());
-            var failed = member.switchEngine("failing");
+            get(member.defragment(Caller.process()));
+            var failed = member.switchEngine("failing", Caller.process());
             LocalCluster.await(() -> {
                 assertThat(cluster.node("m").ended()).isNotDone();
                 putMany(member, 6000, 1);
@@ -191,7 +196,7 @@ final class EngineSwitchTest {
             LocalCluster.await(() -> !stored().contains("failing"));
             long keys = keys(member);
             failing.heal();
-            get(member.switchEngine("failing"));
+            get(member.switchEngine("failing", Caller.process()));
             assertThat(record()).isEqualTo("failing");
             cluster.stop("m");
             assertThat(keys(cluster.restart("m"))).isEqualTo(keys);
@@ -209,7 +214,7 @@ final class EngineSwitchTest {
             var again = cluster.restart("m");
             assertThat(keys(again)).isEqualTo(1);
             assertThat(stored()).isEmpty();
-            get(again.switchEngine("xodus"));
+            get(again.switchEngine("xodus", Caller.process()));
             var image = directory.resolve("m/member/kvorum/00000000000000ff.image");
             cluster.stop("m");
             Files.writeString(image, "an image of old");

@@ -9,6 +9,6 @@ public enum Access {
     USERS,
     /** Users with the role {@code root}. */
     ROOT,
-    /** The method decides itself: it passes the caller to the member, which checks the permissions for the keys, or calls the checks of {@link AuthStore}. */
+    /** Depends on the keys of the request. A method with this access passes its caller to the member, which admits the request. */
     CHECKED_BY_METHOD
 }

@@ -46,6 +46,10 @@ public interface AuthStore extends AutoCloseable {
 
     // ------------------------------------------------------------ checks
 
+    /** Checks that the caller has not logged in before the last change of its password. The answer may differ between members, so it must not decide how an entry is applied. */
+    @Nullable
+    ErrorCode checkLogin(Caller caller);
+
     /** Checks that the caller is a user. */
     @Nullable
     ErrorCode checkUser(Caller caller);

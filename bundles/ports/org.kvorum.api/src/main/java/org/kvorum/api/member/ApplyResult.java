@@ -10,6 +10,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The result of applying a proposed command. A refused command fails with {@link RequestException} instead. */
 @ProviderType
 public sealed interface ApplyResult {
+    /** Returns the revision of the store after the command. */
+    long revision();
+
     /** The result of a put, delete or transaction. */
     record Kv(WriteResult result, long revision) implements ApplyResult {}
 

@@ -4,6 +4,8 @@ package org.kvorum.api.member;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.KvStore;
@@ -24,6 +26,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * A running member. It is registered as a service when it has {@linkplain #joined joined} its cluster, or has tried that for five seconds. Thread-safe. Futures complete on the member's event loops, so dependent stages
  * must not block. A refused request, or one with an unknown outcome, fails with {@link RequestException}.
+ *
+ * <p>Every method that takes a {@link Caller} passes the {@linkplain #admit admission}, and so does every watch. The other methods check nothing: use them for a client
+ * only in an action that was admitted.
  */
 @ProviderType
 public interface Member {
@@ -80,6 +85,19 @@ public interface Member {
     }
 
     /**
+     * Runs an action if the caller may make the request, and is within its limits. Then records the outcome in the audit log. For a request that no other method
+     * of this interface makes. Decides at once, by the users and roles as they are applied here.
+     *
+     * @param action does the work; may throw
+     */
+    <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action);
+
+    /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
+    default List<Usage> usage() {
+        return List.of();
+    }
+
+    /**
      * Replicates a command; completes when this member has applied it. The member encodes the command itself, so the log contains only its canonical form. A
      * command that some member could not apply is refused.
      */
@@ -122,13 +140,18 @@ public interface Member {
     AuthStore auth();
 
     /** Logs a user in; completes with a token. */
-    CompletableFuture<String> authenticate(String username, String password);
+    CompletableFuture<String> authenticate(String username, String password, Caller caller);
 
-    /** Returns the hash of a new password, as {@link AuthCommand} contains it. */
-    CompletableFuture<String> hashPassword(String password);
+    /**
+     * Replicates a command that sets a password. The slow work of hashing begins only after the admission.
+     *
+     * @param command makes the command from the hash; may be called several times
+     */
+    CompletableFuture<ApplyResult> proposeWithPassword(
+            String password, Function<String, AuthCommand> command, Caller caller);
 
     /** Reclaims free space in this member's store. */
-    CompletableFuture<Void> defragment();
+    CompletableFuture<Void> defragment(Caller caller);
 
     /** Returns the storage engine in use, and the progress of a switch to another one. */
     default StorageState storage() {
@@ -141,7 +164,7 @@ public interface Member {
      *
      * @param engine the new engine, one of {@link StorageState#engines()}
      */
-    default CompletableFuture<Void> switchEngine(String engine) {
+    default CompletableFuture<Void> switchEngine(String engine, Caller caller) {
         return CompletableFuture.failedFuture(
                 new EngineSwitchException("this member cannot change its storage engine"));
     }
@@ -152,13 +175,13 @@ public interface Member {
      * @param peerUrls the URLs at which others will reach it, well-formed
      * @param learner whether it starts without a vote
      */
-    CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner);
+    CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller);
 
     /** Removes a member permanently; completes with all members when this member has applied the change. */
-    CompletableFuture<MemberChange> removeMember(long id);
+    CompletableFuture<MemberChange> removeMember(long id, Caller caller);
 
     /** Changes the peer URLs of a member; completes with all members when this member has applied the change. */
-    CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls);
+    CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller);
 
     /**
      * Makes a learner a voter if it has caught up; completes with all members when this member has applied the change. A follower forwards the request to the
@@ -167,10 +190,10 @@ public interface Member {
     CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
 
     /** Transfers leadership to another voter; completes when that one leads. Works only on the leader. */
-    CompletableFuture<Void> moveLeader(long transferee);
+    CompletableFuture<Void> moveLeader(long transferee, Caller caller);
 
     /** Checks, starts or cancels a downgrade of the cluster; completes with the cluster version. */
-    CompletableFuture<String> downgrade(DowngradeAction action, String version);
+    CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller);
 
     /** Returns the target version of a running downgrade, as in {@code 3.6.0}; empty if there is none. */
     default String downgradeTarget() {
@@ -180,7 +203,7 @@ public interface Member {
     /**
      * Returns an image of the whole database in etcd's file format, without the digest at the end of a backup. The caller must close it. Reading it blocks.
      */
-    CompletableFuture<SnapshotImage> snapshot();
+    CompletableFuture<SnapshotImage> snapshot(Caller caller);
 
     /** Returns the state of this member's Raft node; on the leader it includes the progress of every other member. */
     default CompletableFuture<RaftStatus> raft() {
@@ -194,7 +217,7 @@ public interface Member {
      * @param fromIndex the first index; if it is no longer in the log, the result starts with the first entry that is
      * @param countMax the maximum number of entries
      */
-    default CompletableFuture<List<Entry>> raftLog(long fromIndex, int countMax) {
+    default CompletableFuture<List<Entry>> raftLog(long fromIndex, int countMax, Caller caller) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this member does not provide its log"));
     }

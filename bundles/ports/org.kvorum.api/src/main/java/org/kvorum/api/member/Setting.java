@@ -171,6 +171,7 @@ public record Setting<T>(String flag, Function<String, T> reader) {
     public static final Setting<List<String>> UNSAFE_SKIP_ENTRIES = list("unsafe-skip-entries");
     public static final Setting<String> AUDIT_LOG = text("audit-log");
     public static final Setting<String> AUDIT_POLICY = text("audit-policy");
+    public static final Setting<Boolean> METRICS_WITH_NAMES = bool("metrics-with-names");
     public static final Setting<String> LIMITS_FILE = text("limits-file");
     public static final Setting<String> TLS_PROVIDER = text("tls-provider");
     public static final Setting<String> DISCOVERY_MODE = text("discovery-mode");

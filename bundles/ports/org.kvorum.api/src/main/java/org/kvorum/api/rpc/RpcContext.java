@@ -14,11 +14,6 @@ public interface RpcContext {
     /** Returns the client that makes the call. Call this for each request of a stream, because a login may end. */
     Caller caller();
 
-    /** Returns a name for the client in statistics and limits: its user, or else the common name of its certificate; may be empty. */
-    default String clientName() {
-        return caller().username();
-    }
-
     /** Returns the client's address, for the log. */
     String remoteAddress();
 

@@ -2,6 +2,7 @@
 package org.kvorum.api.watch;
 
 import org.kvorum.api.auth.Caller;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
@@ -27,6 +28,16 @@ public record WatchCreate(
         long watchId,
         boolean fragment,
         Caller caller) {
+    /** Returns the keys to watch, with a zero byte instead of an empty key. */
+    public KeyRange keys() {
+        return range.key().isEmpty() ? new KeyRange(Bytes.of((byte) 0), range.rangeEnd()) : range;
+    }
+
+    /** Returns the same request of another caller. */
+    public WatchCreate by(Caller other) {
+        return new WatchCreate(range, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment, other);
+    }
+
     /** Returns a plain watch of the interval. */
     public static WatchCreate of(KeyRange range, long startRevision, Caller caller) {
         return new WatchCreate(range, startRevision, false, false, false, false, 0, false, caller);

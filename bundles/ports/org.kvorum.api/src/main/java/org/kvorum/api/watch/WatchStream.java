@@ -9,6 +9,9 @@ public interface WatchStream extends AutoCloseable {
     /** Creates a watcher; the sink receives the answer. */
     void create(WatchCreate request);
 
+    /** Answers a request to create a watcher with a refusal, in order with the answers to other requests. */
+    void refuse(WatchCreate request, String reason);
+
     /** Cancels a watcher; the sink receives an answer if the watcher exists. */
     void cancel(long watchId);
 

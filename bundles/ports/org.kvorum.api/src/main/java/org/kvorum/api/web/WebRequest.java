@@ -25,6 +25,9 @@ public interface WebRequest {
     /** Returns the body; may be empty. */
     Bytes body();
 
+    /** Returns the host and port of the client. */
+    String remoteAddress();
+
     /** Returns whether the client runs on this machine. */
     boolean isLocal();
 }

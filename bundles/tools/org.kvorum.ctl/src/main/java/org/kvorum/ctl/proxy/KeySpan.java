@@ -2,15 +2,16 @@
 package org.kvorum.ctl.proxy;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.Touch;
 import org.kvorum.proto.etcdserverpb.RequestOp;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 
 /**
- * A key, or a range of keys.
+ * A {@link KeyRange} for the messages of protobuf-java.
  *
  * @param end empty for one key; otherwise as in the messages of etcd: the first key after the range, or a zero byte for all keys from {@code key} on
  */
@@ -31,35 +32,21 @@ record KeySpan(ByteString key, ByteString end) {
         return end.equals(NUL);
     }
 
-    boolean overlaps(KeySpan other) {
-        return beginsBeforeEndOf(other) && other.beginsBeforeEndOf(this);
+    KeyRange range() {
+        return new KeyRange(Bytes.wrap(key.toByteArray()), Bytes.wrap(end.toByteArray()));
     }
 
-    private boolean beginsBeforeEndOf(KeySpan other) {
-        if (other.isSingle()) {
-            return ORDER.compare(key, other.key) <= 0;
-        }
-        return other.isOpen() || ORDER.compare(key, other.end) < 0;
-    }
-
-    /** Returns the keys that a transaction can change, whichever branch it takes. */
-    static List<KeySpan> written(TxnRequest txn) {
-        var spans = new ArrayList<KeySpan>();
-        Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .forEach(operation -> spans.addAll(written(operation)));
-        return spans;
-    }
-
-    /** Returns the keys that an operation can change. */
+    /** Returns the keys that an operation can change, whichever branch it takes. */
     static List<KeySpan> written(RequestOp operation) {
-        return switch (operation.getRequestCase()) {
-            case REQUEST_PUT -> List.of(of(operation.getRequestPut().getKey()));
-            case REQUEST_DELETE_RANGE -> {
-                var deletion = operation.getRequestDeleteRange();
-                yield List.of(new KeySpan(deletion.getKey(), deletion.getRangeEnd()));
-            }
-            case REQUEST_TXN -> written(operation.getRequestTxn());
-            default -> List.of();
-        };
+        var txn = TxnRequest.newBuilder().addSuccess(operation).build();
+        return Method.touches(org.kvorum.command.TxnRequest::decode, Method.encode(txn)).stream()
+                .filter(Touch::changes)
+                .map(touch ->
+                        new KeySpan(copy(touch.keys().key()), copy(touch.keys().rangeEnd())))
+                .toList();
+    }
+
+    private static ByteString copy(Bytes bytes) {
+        return ByteString.copyFrom(bytes.asByteBuffer());
     }
 }

@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.ctl.proxy;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Command;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.PutRequest;
+import org.kvorum.command.Touch;
+import org.kvorum.command.TxnRequest;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
-import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
-import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proto.etcdserverpb.TxnRequest;
 
 /** Answers serializable reads from a cache, as far as possible. */
 final class KvProxy implements Calls {
@@ -25,22 +27,9 @@ final class KvProxy implements Calls {
     public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
         return switch (method.wire().getBareMethodName()) {
             case "Range" -> range(identity, request);
-            case "Put" -> {
-                var put = Method.decode(PutRequest.getDefaultInstance(), request);
-                yield write(method, identity, request, List.of(KeySpan.of(put.getKey())));
-            }
-            case "DeleteRange" -> {
-                var deletion = Method.decode(DeleteRangeRequest.getDefaultInstance(), request);
-                yield write(method, identity, request, List.of(new KeySpan(deletion.getKey(), deletion.getRangeEnd())));
-            }
-            case "Txn" -> {
-                var txn = Method.decode(TxnRequest.getDefaultInstance(), request);
-                var spans = KeySpan.written(txn);
-                // If a comparison fails, the client may have an old answer. It must not get the same one again.
-                txn.getCompareList()
-                        .forEach(compare -> spans.add(new KeySpan(compare.getKey(), compare.getRangeEnd())));
-                yield write(method, identity, request, spans);
-            }
+            case "Put" -> write(method, identity, request, PutRequest::decode);
+            case "DeleteRange" -> write(method, identity, request, DeleteRangeRequest::decode);
+            case "Txn" -> write(method, identity, request, TxnRequest::decode);
             case "Compact" -> {
                 long revision = Method.decode(CompactionRequest.getDefaultInstance(), request)
                         .getRevision();
@@ -73,7 +62,14 @@ final class KvProxy implements Calls {
         }));
     }
 
-    private CompletableFuture<Bytes> write(Method method, Identity identity, Bytes request, List<KeySpan> written) {
+    private CompletableFuture<Bytes> write(
+            Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder) {
+        // Also the keys that it reads: if a comparison fails, the client may have an old answer, and must not get it
+        // again.
+        var written = Method.touches(decoder, request).stream()
+                .filter(touch -> touch.lease() == 0)
+                .map(Touch::keys)
+                .toList();
         // also after a failure: the write may have happened nevertheless
         var call = cluster.call(method, identity, request);
         return Calls.linked(call, call.whenComplete((answer, failure) -> written.forEach(cache::remove)));

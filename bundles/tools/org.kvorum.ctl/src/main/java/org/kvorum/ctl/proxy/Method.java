@@ -10,10 +10,15 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.command.Command;
+import org.kvorum.command.Touch;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.LeaseGrpc;
 import org.kvorum.proto.etcdserverpb.WatchGrpc;
@@ -94,6 +99,15 @@ record Method(MethodDescriptor<Bytes, Bytes> wire, Message request, Message resp
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read a message", e);
             }
+        }
+    }
+
+    /** Returns the keys of a request, as a member sees them. */
+    static List<Touch> touches(Function<Bytes, Command> decoder, Bytes request) {
+        try {
+            return decoder.apply(request).touches();
+        } catch (WireFormatException e) {
+            throw RpcException.of(e);
         }
     }
 }

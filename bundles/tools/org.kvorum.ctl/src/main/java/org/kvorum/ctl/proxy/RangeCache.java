@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /**
@@ -34,14 +35,13 @@ final class RangeCache {
     private long writes;
 
     /** A request of a client; other clients may not have the permission to read the same keys. */
-    record Key(Identity identity, RangeRequest request) {
+    record Key(Identity identity, RangeRequest request, KeyRange keys) {
         /** Creates the key of a request. Only serializable requests use the answer, but all of them provide it. */
         static Key of(Identity identity, RangeRequest request) {
-            return new Key(identity, request.toBuilder().setSerializable(true).build());
-        }
-
-        private KeySpan span() {
-            return new KeySpan(request.getKey(), request.getRangeEnd());
+            return new Key(
+                    identity,
+                    request.toBuilder().setSerializable(true).build(),
+                    new KeySpan(request.getKey(), request.getRangeEnd()).range());
         }
     }
 
@@ -85,9 +85,9 @@ final class RangeCache {
     }
 
     /** Removes all answers with keys of the span, after they were written. */
-    synchronized void remove(KeySpan written) {
+    synchronized void remove(KeyRange written) {
         writes++;
-        answers.keySet().removeIf(key -> key.span().overlaps(written));
+        answers.keySet().removeIf(key -> key.keys().overlaps(written));
     }
 
     /** Removes all answers, after permissions were changed. */

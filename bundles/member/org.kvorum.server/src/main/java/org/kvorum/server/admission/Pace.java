@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.limits;
+package org.kvorum.server.admission;
 
 /**
  * Allows an amount per second, and up to the amount of one second at once. Something whose size is known only afterwards may exceed that; then the next one has to wait

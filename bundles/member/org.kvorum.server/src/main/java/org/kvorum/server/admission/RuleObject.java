@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.rules;
+package org.kvorum.server.admission;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** An object in a file with rules. Its methods throw an {@link IllegalArgumentException} with a text for the operator if a value is not valid. */
-public final class RuleObject {
+final class RuleObject {
     private final JsonObject json;
 
     private RuleObject(JsonObject json, Set<String> names) {
@@ -32,8 +32,7 @@ public final class RuleObject {
      * @param reader makes the result from the object
      * @throws IOException if the file is not valid; the message begins with {@code where}
      */
-    public static <T> T read(String where, String text, Set<String> names, Function<RuleObject, T> reader)
-            throws IOException {
+    static <T> T read(String where, String text, Set<String> names, Function<RuleObject, T> reader) throws IOException {
         try {
             return reader.apply(new RuleObject(JsonParser.parseString(text).getAsJsonObject(), names));
         } catch (JsonParseException | IllegalStateException | IllegalArgumentException e) {
@@ -42,32 +41,32 @@ public final class RuleObject {
     }
 
     /** Returns whether there is a value. */
-    public boolean has(String name) {
+    boolean has(String name) {
         return json.has(name);
     }
 
     /** Returns the objects of a list. */
-    public List<RuleObject> objects(String name, Set<String> names) {
+    List<RuleObject> objects(String name, Set<String> names) {
         return list(name, element -> new RuleObject(element.getAsJsonObject(), names));
     }
 
     /** Returns a list of texts; empty if it is missing. */
-    public List<String> texts(String name) {
+    List<String> texts(String name) {
         return list(name, JsonElement::getAsString);
     }
 
     /** Returns a text; empty if it is missing. */
-    public String text(String name) {
+    String text(String name) {
         return json.has(name) ? json.get(name).getAsString() : "";
     }
 
     /** Returns whether the value is {@code true}. */
-    public boolean isTrue(String name) {
+    boolean isTrue(String name) {
         return json.has(name) && json.get(name).getAsBoolean();
     }
 
     /** Returns a whole number above 0, or the default if it is missing. */
-    public long count(String name, long otherwise) {
+    long count(String name, long otherwise) {
         if (!json.has(name)) {
             return otherwise;
         }

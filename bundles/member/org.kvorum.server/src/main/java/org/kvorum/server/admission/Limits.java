@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.limits;
+package org.kvorum.server.admission;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,7 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.rules.RuleObject;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.Touch;
 
 /**
  * The content of a file with limits. Every user and every prefix has limits of its own, also if a rule names several.
@@ -20,9 +23,9 @@ import org.kvorum.rpc.rules.RuleObject;
  * @param users the limits of users by name; those of {@link #EVERYBODY} apply to all others
  * @param prefixes the limits by prefix
  */
-public record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
+record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
     /** No limits. */
-    public static final Limits NONE = new Limits(Map.of(), Map.of());
+    static final Limits NONE = new Limits(Map.of(), Map.of());
 
     private static final String EVERYBODY = "*";
 
@@ -39,7 +42,7 @@ public record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
      * @param name the name of the file, for errors
      * @throws IOException if it is not valid; the message says what is wrong
      */
-    public static Limits parse(String name, String text) throws IOException {
+    static Limits parse(String name, String text) throws IOException {
         return RuleObject.read(name, text, Set.of("limits"), Limits::of);
     }
 
@@ -94,6 +97,23 @@ public record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
 
     Limit ofPrefix(Bytes prefix) {
         return prefixes.getOrDefault(prefix, Limit.NONE);
+    }
+
+    /** Returns the limited prefixes that count for any of the keys. For each key, that is the longest one. */
+    List<Bytes> touched(List<Touch> touches) {
+        var touched = new ArrayList<Bytes>(1);
+        var open = touches.stream()
+                .filter(touch -> touch.lease() == 0)
+                .map(Touch::keys)
+                .toList();
+        for (var prefix : prefixes.keySet()) {
+            var keys = KeyRange.prefix(prefix);
+            if (open.stream().anyMatch(keys::overlaps)) {
+                touched.add(prefix);
+                open = open.stream().filter(other -> !keys.covers(other)).toList();
+            }
+        }
+        return touched;
     }
 
     /** Returns the longest limited prefix of the key; {@code null} if there is none. */

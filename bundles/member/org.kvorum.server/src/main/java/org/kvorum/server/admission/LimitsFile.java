@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.limits;
+package org.kvorum.server.admission;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.tls.FileBacked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the file with limits, and again after each change. Thread-safe. */
-public final class LimitsFile {
+final class LimitsFile {
     private static final Logger LOG = LoggerFactory.getLogger(LimitsFile.class);
     private static final Duration CHECK = Duration.ofSeconds(2);
 
     private final Consumer<Limits> user;
-    private final EventLoop loop;
-    private final InstantSource clock;
+    private final Environment environment;
+    private @Nullable EventLoop loop;
     private String name = "";
     private @Nullable FileBacked<Limits> content;
     private @Nullable Cancellable nextCheck;
@@ -32,12 +32,10 @@ public final class LimitsFile {
      * Creates the object without a file.
      *
      * @param user receives the limits at first, and then every two seconds
-     * @param loop looks for changes; may block
      */
-    public LimitsFile(Consumer<Limits> user, EventLoop loop, InstantSource clock) {
+    LimitsFile(Consumer<Limits> user, Environment environment) {
         this.user = user;
-        this.loop = loop;
-        this.clock = clock;
+        this.environment = environment;
     }
 
     /**
@@ -46,7 +44,7 @@ public final class LimitsFile {
      * @param file the name; empty for no limits
      * @throws UncheckedIOException if it is not valid; then nothing changes
      */
-    public synchronized void open(String file) {
+    synchronized void open(String file) {
         if (file.equals(name)) {
             return;
         }
@@ -56,7 +54,7 @@ public final class LimitsFile {
     }
 
     /** Uses another file. If it is not valid, logs an error and continues with the current one. */
-    public void change(String file) {
+    void change(String file) {
         try {
             open(file);
         } catch (UncheckedIOException e) {
@@ -69,7 +67,7 @@ public final class LimitsFile {
             return new FileBacked<>(
                     List.of(file),
                     contents -> Limits.parse(file, new String(contents.of(file), StandardCharsets.UTF_8)),
-                    clock);
+                    environment.clock());
         } catch (IOException e) {
             throw new UncheckedIOException("--limits-file: " + e.getMessage(), e);
         } catch (GeneralSecurityException e) {
@@ -85,7 +83,22 @@ public final class LimitsFile {
         var now = content;
         user.accept(now == null ? Limits.NONE : now.current());
         if (now != null) {
+            if (loop == null) {
+                loop = environment.newEventLoop(
+                        "kvorum-limits", failure -> LOG.error("the limits are no longer read", failure));
+            }
             nextCheck = loop.schedule(CHECK, this::apply);
+        }
+    }
+
+    /** Stops looking for changes. */
+    void close() {
+        EventLoop closing;
+        synchronized (this) {
+            closing = loop;
+        }
+        if (closing != null) {
+            closing.close();
         }
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.audit;
+package org.kvorum.server.admission;
 
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * The output of an audit log: a file with its predecessors {@code FILE.1}, {@code FILE.2} and so on, the standard output, or the journal of systemd. One thread at a time.
@@ -47,6 +49,11 @@ final class AuditFile implements AutoCloseable {
     }
 
     private OutputStream append() throws IOException {
+        // The lines contain the names of keys and users. An existing file keeps the mode that its operator has chosen.
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+                && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
         var opened = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         size = Files.size(path);
         return opened;

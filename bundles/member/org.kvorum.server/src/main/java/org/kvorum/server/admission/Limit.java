@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.limits;
+package org.kvorum.server.admission;
 
 /**
  * The most that one user may use of a member, or that the keys of one prefix may. 0 means no limit.

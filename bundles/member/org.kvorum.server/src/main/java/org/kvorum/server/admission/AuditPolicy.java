@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.audit;
+package org.kvorum.server.admission;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,23 +9,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.rules.RuleObject;
+import org.kvorum.command.KeyRange;
 
 /**
  * Selects the requests for the audit log.
  *
- * @param rules the first one that matches counts
+ * @param rules for each key, the first one that matches counts
  * @param blocks whether requests wait if the log cannot be written fast enough; otherwise their lines are dropped and counted
  * @param fileMegabytes the size at which a new file begins
  * @param files the number of files that are kept
  */
-public record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int files) {
+record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int files) {
     private static final int FILE_MEGABYTES = 100;
     private static final int FILES = 10;
 
     /** The requests that a rule includes. */
-    public enum Level {
+    enum Level {
         NONE,
         WRITES,
         ALL
@@ -35,12 +36,15 @@ public record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, i
      * A rule.
      *
      * @param users the users for whom it applies; empty for all
-     * @param prefixes the beginnings of keys for which it applies; empty for all requests
+     * @param prefixes the keys for which it applies; empty for all requests
      */
-    public record Rule(Level level, List<String> users, List<String> prefixes) {
-        private boolean applies(String user, Bytes key) {
-            return (users.isEmpty() || users.contains(user))
-                    && (prefixes.isEmpty() || prefixes.stream().anyMatch(prefix -> key.startsWith(Bytes.utf8(prefix))));
+    record Rule(Level level, List<String> users, List<KeyRange> prefixes) {
+        private boolean isFor(String user) {
+            return users.isEmpty() || users.contains(user);
+        }
+
+        private boolean selects(boolean write) {
+            return level == Level.ALL || (write && level == Level.WRITES);
         }
     }
 
@@ -49,7 +53,7 @@ public record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, i
      *
      * @throws IOException if the file is missing or not valid
      */
-    public static AuditPolicy parse(String text) throws IOException {
+    static AuditPolicy parse(String text) throws IOException {
         for (var level : Level.values()) {
             if (text.equals(level.name().toLowerCase(Locale.ROOT))) {
                 return new AuditPolicy(List.of(new Rule(level, List.of(), List.of())), false, FILE_MEGABYTES, FILES);
@@ -69,7 +73,12 @@ public record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, i
     private static AuditPolicy of(RuleObject file) {
         return new AuditPolicy(
                 file.objects("rules", Set.of("level", "users", "prefixes")).stream()
-                        .map(rule -> new Rule(level(rule.text("level")), rule.texts("users"), rule.texts("prefixes")))
+                        .map(rule -> new Rule(
+                                level(rule.text("level")),
+                                rule.texts("users"),
+                                rule.texts("prefixes").stream()
+                                        .map(prefix -> KeyRange.prefix(Bytes.utf8(prefix)))
+                                        .toList()))
                         .toList(),
                 file.isTrue("blocks"),
                 (int) file.count("fileMegabytes", FILE_MEGABYTES),
@@ -84,16 +93,34 @@ public record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, i
                         "the level of a rule must be none, writes or all, but is \"" + name + "\""));
     }
 
-    boolean isOff() {
-        return rules.stream().allMatch(rule -> rule.level() == Level.NONE);
+    /** Returns whether any rule looks at keys. */
+    boolean hasPrefixes() {
+        return rules.stream().anyMatch(rule -> !rule.prefixes().isEmpty());
     }
 
-    boolean includes(String user, Bytes key, boolean write) {
+    /** Returns whether a request without keys is included. */
+    boolean includes(String user, boolean write) {
+        return rules.stream()
+                .filter(rule -> rule.isFor(user) && rule.prefixes().isEmpty())
+                .findFirst()
+                .filter(rule -> rule.selects(write))
+                .isPresent();
+    }
+
+    /** Returns the rule that includes the use of any of the keys; {@code null} if none does. A rule can only leave out the keys that it covers. */
+    @Nullable
+    Rule including(String user, KeyRange keys, boolean write) {
         for (var rule : rules) {
-            if (rule.applies(user, key)) {
-                return rule.level() == Level.ALL || (write && rule.level() == Level.WRITES);
+            boolean forAll = rule.prefixes().isEmpty();
+            if (rule.isFor(user) && (forAll || rule.prefixes().stream().anyMatch(keys::overlaps))) {
+                if (rule.selects(write)) {
+                    return rule;
+                }
+                if (forAll || rule.prefixes().stream().anyMatch(prefix -> prefix.covers(keys))) {
+                    return null;
+                }
             }
         }
-        return false;
+        return null;
     }
 }

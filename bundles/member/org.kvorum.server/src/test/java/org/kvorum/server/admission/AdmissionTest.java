@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.server.LocalCluster.get;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.server.auth.Permissions;
+
+final class AdmissionTest extends Guarded {
+    /** A signed token has the auth revision of its login. */
+    @Test
+    void aNewPasswordEndsOlderLoginsForEveryMethod() throws Exception {
+        start();
+        var root = Caller.user("root", member.auth().revision(), "");
+        var signed = new Request(Method.SNAPSHOT, List.of(), () -> "");
+        var permissions = new Permissions(member.auth(), member.leases());
+
+        change(new AuthCommand.RoleAdd("unrelated"));
+        assertThat(permissions.check(signed, root)).as("as in etcd").isNull();
+        change(new AuthCommand.UserChangePassword("root", ""));
+        assertThat(Method.all())
+                .filteredOn(method -> method.access() != Access.EVERYBODY)
+                .allSatisfy(method -> assertThat(permissions.check(Request.withoutKeys(method, ""), root))
+                        .isEqualTo(ErrorCode.AUTH_OLD_REVISION));
+
+        member = restarted();
+        assertThat(member.auth().checkLogin(root)).isEqualTo(ErrorCode.AUTH_OLD_REVISION);
+        assertThat(member.auth().checkLogin(as("root"))).isNull();
+    }
+
+    private Member restarted() throws Exception {
+        cluster.stop("m");
+        return cluster.restart("m");
+    }
+
+    @Test
+    void aCertificateWithoutANameIsAUserWithoutPermissions() throws Exception {
+        start();
+        var nameless = Caller.user("", member.auth().revision(), "");
+
+        assertThat(error(member.range(read("/"), nameless))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
+        assertThat(error(member.propose(put("/a", 1), nameless))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
+        assertThat(error(member.defragment(nameless))).isEqualTo(ErrorCode.USER_EMPTY.text());
+        assertThat(error(member.leaseIds(nameless))).isEmpty();
+    }
+
+    /** The check before the proposal must not refuse for users and roles that are out of date. */
+    @Test
+    void aMemberThatIsBehindCatchesUpBeforeItRefuses() throws Exception {
+        start();
+        var caughtUp = new CompletableFuture<Void>();
+        var permissions = new Permissions(member.auth(), member.leases());
+        try (var admission = new Admission(
+                permissions,
+                member.store(),
+                () -> caughtUp,
+                cluster.config("m", "new"),
+                new SystemEnvironment(),
+                Metrics.none())) {
+            var answer = admission.run(Request.of(put("/a", 1)), as("eve"), true, CompletableFuture::completedFuture);
+            change(new AuthCommand.UserGrantRole("eve", "all"));
+            assertThat(answer).isNotDone();
+            caughtUp.complete(null);
+
+            assertThat(get(answer).authRevision()).isEqualTo(member.auth().revision());
+        }
+    }
+}
