@@ -3,6 +3,7 @@ package org.kvorum.server.apply;
 
 import java.util.List;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
@@ -22,8 +23,12 @@ public final class Transactions {
 
     /** Estimates how many keys a read-only transaction reads. */
     public static long estimateKeys(KvStore store, TxnRequest txn) {
-        return Math.max(estimateKeys(store, txn.success()), estimateKeys(store, txn.failure()))
-                + txn.compare().size();
+        long compared = 0;
+        for (var guard : txn.compare()) {
+            compared +=
+                    guard.rangeEnd().isEmpty() ? 1 : store.estimateKeys(RangeRequest.of(guard.key(), guard.rangeEnd()));
+        }
+        return compared + Math.max(estimateKeys(store, txn.success()), estimateKeys(store, txn.failure()));
     }
 
     private static long estimateKeys(KvStore store, List<RequestOp> branch) {

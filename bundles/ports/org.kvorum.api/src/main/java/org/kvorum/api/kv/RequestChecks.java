@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.kv;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
@@ -95,7 +91,7 @@ public final class RequestChecks {
     private static boolean conflicts(List<RequestOp> branch) {
         // The branches of most transactions have one operation, which conflicts with nothing.
         boolean alone = branch.isEmpty() || (branch.size() == 1 && !(branch.get(0) instanceof RequestOp.Txn));
-        return !alone && Touched.of(branch) == null;
+        return !alone && new Conflicts().exist(branch);
     }
 
     private static @Nullable ErrorCode shape(TxnRequest request, int opsMax) {
@@ -140,79 +136,5 @@ public final class RequestChecks {
         }
         // etcd returns this code for an operation without a request
         return ErrorCode.KEY_NOT_FOUND;
-    }
-
-    /**
-     * The keys that a branch puts and the intervals that it deletes.
-     *
-     * <p>A branch must not put a key twice, nor put a key that it also deletes. The checks run in etcd's order: first the deletes of a level, then nested
-     * transactions in order, then the puts of the level. A delete in a nested transaction therefore does not see the puts of an earlier one.
-     */
-    private record Touched(Set<Bytes> puts, List<DeleteRangeRequest> deletes) {
-        /** Returns the keys of the branch, or {@code null} if two of its operations conflict. */
-        static @Nullable Touched of(List<RequestOp> ops) {
-            var touched = new Touched(new HashSet<>(), new ArrayList<>());
-            for (var op : ops) {
-                if (op instanceof RequestOp.DeleteRange delete) {
-                    touched.deletes.add(delete.request());
-                }
-            }
-            for (var op : ops) {
-                if (op instanceof RequestOp.Txn txn && !touched.nest(txn.request())) {
-                    return null;
-                }
-            }
-            for (var op : ops) {
-                if (op instanceof RequestOp.Put put
-                        && !touched.put(put.request().key())) {
-                    return null;
-                }
-            }
-            return touched;
-        }
-
-        private boolean put(Bytes key) {
-            return !deleted(key) && puts.add(key);
-        }
-
-        private boolean deleted(Bytes key) {
-            for (var delete : deletes) {
-                if (covers(delete, key)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        private boolean nest(TxnRequest txn) {
-            var success = of(txn.success());
-            var failure = of(txn.failure());
-            if (success == null || failure == null || collides(success) || collides(failure)) {
-                return false;
-            }
-            // only one branch runs, so the two may put the same key
-            puts.addAll(success.puts);
-            puts.addAll(failure.puts);
-            deletes.addAll(success.deletes);
-            deletes.addAll(failure.deletes);
-            return true;
-        }
-
-        private boolean collides(Touched branch) {
-            for (var key : branch.puts) {
-                if (puts.contains(key) || deleted(key)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /** Unlike elsewhere, a zero byte as the range end does not mean "no end" in this check of etcd's. */
-        private static boolean covers(DeleteRangeRequest delete, Bytes key) {
-            if (delete.rangeEnd().isEmpty()) {
-                return key.equals(delete.key());
-            }
-            return key.compareTo(delete.key()) >= 0 && key.compareTo(delete.rangeEnd()) < 0;
-        }
     }
 }
