@@ -153,7 +153,7 @@ final class MvccStore implements KvStore {
         while (true) {
             var now = published;
             try {
-                return TxnRun.reading(records, reads, now, series).run(request);
+                return TxnRun.reading(records, reads, now, series).run(request, options.txnAnswerBytesMax());
             } catch (RecordGoneException gone) {
                 if (published().compactRevision() == now.compactRevision()) {
                     throw backend.damaged(gone.lost());
@@ -204,7 +204,7 @@ final class MvccStore implements KvStore {
     @Override
     public WriteResult txn(TxnRequest request, boolean wantReads) {
         var result = TxnRun.writing(records, reads, writer, compactRevision, leases, wantReads, series)
-                .run(request);
+                .run(request, options.txnAnswerBytesMax());
         writer.close();
         return result;
     }

@@ -6,6 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore.LeaseBook;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.bytes.Bytes;
@@ -30,6 +32,14 @@ final class TxnRun {
 
     /** The results of the guards of all transactions on the chosen branches, outer transactions first. */
     private final List<Boolean> path = new ArrayList<>();
+
+    /** The results with pairs that are still in the store. */
+    private final List<StoredPairs> stored = new ArrayList<>(0);
+
+    /** The memory that further results may use. A short transaction can read the same keys many times, so its own size is no limit. */
+    private long answerBytesLeft;
+
+    private boolean answerTooLarge;
 
     private int steps;
     /** The number of reads that the writer does not count: guards, and reads of a transaction without writes. */
@@ -70,8 +80,9 @@ final class TxnRun {
         return new TxnRun(records, reads, before, writer, leases, wantReads, series);
     }
 
-    /** Runs the transaction; the caller closes the writer's revision. */
-    WriteResult run(TxnRequest txn) {
+    /** Runs the transaction; the caller closes the writer's revision. If the answer is too large, the writes are made nevertheless, as on all other members. */
+    WriteResult run(TxnRequest txn, long answerBytesMax) {
+        answerBytesLeft = answerBytesMax;
         choose(txn);
         steps = 0;
         var refused = writer == null ? null : checkPuts(txn);
@@ -85,6 +96,10 @@ final class TxnRun {
         steps = 0;
         var result = execute(txn);
         series.ended(readOperations);
+        if (answerTooLarge) {
+            stored.forEach(StoredPairs::release);
+            return new WriteResult.Refused(ErrorCode.TXN_ANSWER_TOO_LARGE);
+        }
         return result;
     }
 
@@ -210,8 +225,10 @@ final class TxnRun {
         var responses = new ArrayList<TxnOpResult>();
         for (var op : branch(txn)) {
             if (op instanceof RequestOp.Range range) {
-                if (wantReads) {
-                    responses.add(read(range.request()));
+                if (wantsPairs()) {
+                    var rows = read(range.request());
+                    count(rows.kvs());
+                    responses.add(rows);
                 }
             } else if (op instanceof RequestOp.Txn nested) {
                 responses.add(execute(nested.request()));
@@ -222,12 +239,29 @@ final class TxnRun {
         return new WriteResult.Txn(revisionSoFar(), succeeded, responses);
     }
 
+    /** Returns whether the next result may contain pairs. */
+    private boolean wantsPairs() {
+        answerTooLarge = answerBytesLeft < 0;
+        return wantReads && !answerTooLarge;
+    }
+
+    private void count(List<Bytes> pairs) {
+        if (pairs instanceof StoredPairs later) {
+            stored.add(later);
+            answerBytesLeft -= (long) StoredPairs.ROW_BYTES * later.size();
+        } else {
+            for (int i = 0; i < pairs.size(); i++) {
+                answerBytesLeft -= pairs.get(i).length();
+            }
+        }
+    }
+
     private void ranged() {
         readOperations++;
         series.ranged();
     }
 
-    private TxnOpResult read(RangeRequest request) {
+    private RangeResult.Rows read(RangeRequest request) {
         if (writer == null) {
             ranged();
         } else {
@@ -245,10 +279,21 @@ final class TxnRun {
             throw new IllegalArgumentException("a read-only transaction contains a write");
         }
         if (op instanceof RequestOp.Put put) {
-            return writer.put(put.request());
+            var result = writer.put(put.request());
+            var previous = result.prevKv();
+            if (previous == null) {
+                return result;
+            }
+            if (!wantsPairs()) {
+                return new WriteResult.Put(result.revision(), null);
+            }
+            answerBytesLeft -= previous.length();
+            return result;
         } else if (op instanceof RequestOp.DeleteRange delete) {
-            return writer.delete(
-                    delete.request().range(), wantReads && delete.request().prevKv());
+            var result =
+                    writer.delete(delete.request().range(), delete.request().prevKv() && wantsPairs());
+            count(result.prevKvs());
+            return result;
         }
         throw new IllegalArgumentException("an operation with no variant passed the checks of the edge");
     }

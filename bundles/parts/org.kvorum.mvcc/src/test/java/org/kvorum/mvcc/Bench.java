@@ -45,7 +45,8 @@ final class Bench {
         store = new MvccStore(
                 backend,
                 leases,
-                new KvOptions(compactionBatchLimit, Duration.ofMillis(1), Long.MAX_VALUE, 40L << 20, 16L << 20),
+                new KvOptions(
+                        compactionBatchLimit, Duration.ofMillis(1), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20),
                 loop,
                 StoreSeries.none(),
                 pairsBytesMax);

@@ -9,6 +9,8 @@ import static org.kvorum.mvcc.Bench.kv;
 import static org.kvorum.mvcc.Bench.putOf;
 import static org.kvorum.mvcc.Bench.rangeOf;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RequestOp;
 
 final class MvccStoreTest {
     private final Bench bench = new Bench();
@@ -246,6 +249,23 @@ final class MvccStoreTest {
         bench.compactFully(3);
         assertThat(bench.store.valueAt(bytes("a"), 2)).isNull();
         assertThat(bench.store.valueAt(bytes("a"), 3)).isNotNull();
+    }
+
+    @Test
+    void refusesTheAnswerOfATransactionThatReadsTheSamePairsTooOften() {
+        bench.put("k", "v".repeat(60_000));
+        var ops = new ArrayList<RequestOp>(Collections.nCopies(100_000, Bench.op(Bench.rangeOf("k", ""))));
+        var refused = new WriteResult.Refused(ErrorCode.TXN_ANSWER_TOO_LARGE);
+
+        assertThat(bench.store.readTxn(Bench.txnOf(List.of(), ops.subList(0, 128), List.of())))
+                .isInstanceOf(WriteResult.Txn.class);
+        assertThat(bench.store.readTxn(Bench.txnOf(List.of(), ops, List.of()))).isEqualTo(refused);
+
+        ops.add(Bench.op(Bench.putOf("after", "v")));
+        assertThat(bench.store.txn(Bench.txnOf(List.of(), ops, List.of()), true))
+                .isEqualTo(refused);
+        bench.store.publish();
+        assertThat(bench.store.revision()).isEqualTo(3);
     }
 
     @Test

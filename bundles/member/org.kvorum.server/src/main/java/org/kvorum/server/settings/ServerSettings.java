@@ -31,6 +31,10 @@ public final class ServerSettings {
     private static final long QUOTA_BYTES_DEFAULT = 2L << 30;
     private static final long WAL_SEGMENT_BYTES = 64_000_000;
     private static final long MIB = 1L << 20;
+
+    /** Enough for 128 reads whose pairs are all in memory. */
+    private static final long TXN_ANSWER_BYTES_MIN = 9 * MIB;
+
     private static final int BCRYPT_COST_MIN = 4;
     private static final int BCRYPT_COST_DEFAULT = 10;
     private static final int BCRYPT_COST_MAX = 31;
@@ -162,7 +166,8 @@ public final class ServerSettings {
                 pause.isZero() ? KvOptions.DEFAULT.compactionSleepInterval() : pause,
                 HeapUse.indexBytesMax(memory),
                 memory.part(Share.RECORD_CACHE),
-                memory.part(Share.WATCH_HISTORY));
+                memory.part(Share.WATCH_HISTORY),
+                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)));
     }
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */

@@ -18,7 +18,8 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.TIMEOUT_CONNECTION_LOST,
             ErrorCode.TIMEOUT_WAIT_APPLIED,
             ErrorCode.DEADLINE_EXCEEDED,
-            ErrorCode.REQUEST_CANCELED);
+            ErrorCode.REQUEST_CANCELED,
+            ErrorCode.TXN_ANSWER_TOO_LARGE);
 
     private static final Set<ErrorCode> REFUSED_FOR_NOW = EnumSet.of(
             ErrorCode.LEADER_CHANGED,

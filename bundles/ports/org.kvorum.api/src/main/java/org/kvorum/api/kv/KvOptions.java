@@ -11,14 +11,16 @@ import java.time.Duration;
  * @param indexBytesMax the maximum size of the index while it is read from the backend; the store refuses to open before the heap is full
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written
  * @param historyBytesMax the size of one part of the history; the part ends with the revision that reaches it
+ * @param txnAnswerBytesMax the memory for the results of a transaction, above which it gets no further ones
  */
 public record KvOptions(
         int compactionBatchLimit,
         Duration compactionSleepInterval,
         long indexBytesMax,
         long cacheBytesMax,
-        long historyBytesMax) {
+        long historyBytesMax,
+        long txnAnswerBytesMax) {
     /** etcd's defaults: 1,000 revisions, 10 ms, and no limit for the index. The other sizes fit a large heap. */
     public static final KvOptions DEFAULT =
-            new KvOptions(1000, Duration.ofMillis(10), Long.MAX_VALUE, 40L << 20, 16L << 20);
+            new KvOptions(1000, Duration.ofMillis(10), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20);
 }

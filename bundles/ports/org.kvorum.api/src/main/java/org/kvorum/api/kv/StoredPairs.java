@@ -13,6 +13,9 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface StoredPairs extends List<Bytes> {
+    /** The approximate memory of the list for each of its pairs. */
+    int ROW_BYTES = 12;
+
     /** Returns the length of the pair at the index without reading it. */
     int length(int index);
 
