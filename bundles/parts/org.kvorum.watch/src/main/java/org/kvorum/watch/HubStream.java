@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
@@ -23,6 +27,19 @@ final class HubStream implements WatchStream {
     /** The estimated size of a response's fields other than its events. */
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
+    /** The objects of a watcher and of its place in the index, approximately. */
+    private static final int WATCHER_BYTES = 320;
+
+    /** The objects of a request that waits for the loop, approximately. */
+    private static final int REQUEST_BYTES = 192;
+
+    /** So many waiting requests are not counted, so that a stream can cancel its watchers when memory is short. */
+    private static final int FREE_REQUESTS = 8;
+
+    private static final String NO_MEMORY =
+            "etcdserver: not enough memory for another watcher: cancel others, or try again later";
+
+    private static final KeyRange NO_KEYS = KeyRange.single(Bytes.EMPTY);
     private static final long NO_WATCHER = -1;
 
     private final LoopWatchHub hub;
@@ -30,6 +47,14 @@ final class HubStream implements WatchStream {
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final List<Watcher> lagging = new ArrayList<>();
     private final Duration progressInterval;
+    private final AtomicInteger waitingRequests = new AtomicInteger();
+
+    /** How many watchers start at each revision, so that a progress request need not look at all of them. */
+    private final NavigableMap<Long, Integer> starts = new TreeMap<>();
+
+    /** The number of watchers that have ended at a compaction, and are not cancelled yet. */
+    private int compactedCount;
+
     private volatile boolean closed;
     private long nextId;
     private boolean progressOwed;
@@ -53,7 +78,52 @@ final class HubStream implements WatchStream {
         // Check the login at once. When the loop gets to the request, any change of a user or role has made it look
         // outdated.
         var refusal = hub.refusal(request.caller(), range);
-        hub.run(() -> createNow(request, range, refusal));
+        if (refusal.isEmpty() && !sink.hold(bytes(range))) {
+            refusal = NO_MEMORY;
+        }
+        var reason = refusal;
+        // The keys may be parts of a much larger message, which must not stay in memory.
+        var kept = new WatchCreate(
+                reason.isEmpty()
+                        ? new KeyRange(range.key().compact(), range.rangeEnd().compact())
+                        : NO_KEYS,
+                request.startRevision(),
+                request.progressNotify(),
+                request.noPut(),
+                request.noDelete(),
+                request.prevKv(),
+                request.watchId(),
+                request.fragment(),
+                reason.isEmpty() ? request.caller().lasting() : Caller.unknown());
+        enqueue(() -> {
+            if (!createNow(kept, reason) && reason.isEmpty()) {
+                sink.hold(-bytes(kept.range()));
+            }
+        });
+    }
+
+    private static long bytes(KeyRange range) {
+        return (long) WATCHER_BYTES + range.key().length() + range.rangeEnd().length();
+    }
+
+    /** Passes a request of the client to the loop. Ends the stream if its requests arrive faster than they are handled, and there is no memory for them. */
+    private void enqueue(Runnable request) {
+        if (closed) {
+            return;
+        }
+        boolean counted = waitingRequests.incrementAndGet() > FREE_REQUESTS;
+        if (counted && !sink.hold(REQUEST_BYTES)) {
+            close();
+            hub.run(sink::ended);
+            return;
+        }
+        hub.run(() -> {
+            waitingRequests.decrementAndGet();
+            if (counted) {
+                sink.hold(-REQUEST_BYTES);
+            }
+            request.run();
+        });
     }
 
     @Override
@@ -63,12 +133,12 @@ final class HubStream implements WatchStream {
 
     @Override
     public void cancel(long watchId) {
-        hub.run(() -> cancelNow(watchId));
+        enqueue(() -> cancelNow(watchId));
     }
 
     @Override
     public void requestProgress() {
-        hub.run(() -> hub.progressRequested(this));
+        enqueue(() -> hub.progressRequested(this));
     }
 
     @Override
@@ -83,13 +153,15 @@ final class HubStream implements WatchStream {
         hub.run(this::closeNow);
     }
 
-    private void createNow(WatchCreate request, KeyRange range, String refusalAtArrival) {
+    /** Returns whether the watcher was created. */
+    private boolean createNow(WatchCreate request, String refusalAtArrival) {
         if (closed) {
-            return;
+            return false;
         }
+        var range = request.range();
         long current = hub.currentRevision();
         // The user may have lost the permission while the request waited.
-        var refusal = refusalAtArrival.isEmpty() ? hub.refusal(request.caller().lasting(), range) : refusalAtArrival;
+        var refusal = refusalAtArrival.isEmpty() ? hub.refusal(request.caller(), range) : refusalAtArrival;
         if (request.startRevision() < 0) {
             refuse(current, "etcdserver: mvcc: required revision has been compacted");
         } else if (!refusal.isEmpty()) {
@@ -101,12 +173,15 @@ final class HubStream implements WatchStream {
         } else {
             var watcher = new Watcher(this, request.watchId() == 0 ? freeId() : request.watchId(), range, request);
             watchers.put(watcher.id, watcher);
+            starts.merge(watcher.startRevision, 1, Integer::sum);
             send(new WatchMessage(current, watcher.id, true, false, 0, "", false, List.of(), Bytes.EMPTY));
             hub.admit(watcher, current);
             if (watcher.progressNotify && progressTimer == null) {
                 scheduleProgress();
             }
+            return true;
         }
+        return false;
     }
 
     private void refuse(long revision, String reason) {
@@ -127,6 +202,9 @@ final class HubStream implements WatchStream {
     private void cancelNow(long watchId, String reason) {
         var watcher = closed ? null : watchers.remove(watchId);
         if (watcher != null) {
+            compactedCount -= watcher.state == Watcher.State.ENDED ? 1 : 0;
+            starts.computeIfPresent(watcher.startRevision, (revision, count) -> count == 1 ? null : count - 1);
+            sink.hold(-bytes(watcher.range));
             hub.dismiss(watcher);
             hub.watcherGone();
             send(new WatchMessage(
@@ -146,6 +224,7 @@ final class HubStream implements WatchStream {
 
     /** Ends a watcher whose next revision was compacted. Its id stays in use until the client cancels it. */
     void compacted(Watcher watcher, long compactRevision) {
+        compactedCount++;
         hub.dismiss(watcher);
         send(new WatchMessage(0, watcher.id, false, true, compactRevision, "", false, List.of(), Bytes.EMPTY));
     }
@@ -153,7 +232,7 @@ final class HubStream implements WatchStream {
     /** Answers a progress request if all watchers have caught up. */
     void progress(long revision) {
         progressOwed = false;
-        if (closed || watchers.isEmpty() || !watchers.values().stream().allMatch(each -> hasSeen(each, revision))) {
+        if (closed || watchers.isEmpty() || isLagging() || compactedCount > 0 || starts.lastKey() > revision) {
             return;
         }
         if (sink.isReady()) {

@@ -9,11 +9,19 @@ import org.kvorum.bytes.Bytes;
 
 /** Matches the events of one round with the watchers. Reused for every round; the results are stored in the watchers. */
 final class Matching {
+    /**
+     * The most selections of a round beyond one for each event. Watchers of different intervals share none, so they could need one for each watcher and event.
+     * Above the limit, the events of a watcher are only selected when they are sent.
+     */
+    private static final int SELECTIONS_MAX = 100_000;
+
     private final KvStore store;
     private final List<Watcher> matched = new ArrayList<>();
     private Selection none;
     private KvEvent event;
     private int index;
+    private List<KvEvent> events = List.of();
+    private long selectionsLeft;
 
     Matching(KvStore store) {
         this.store = store;
@@ -24,6 +32,8 @@ final class Matching {
     /** Returns the watchers that receive any of the events, each with its selection. Valid until the next round. */
     List<Watcher> match(WatcherIndex watchers, List<KvEvent> events) {
         matched.clear();
+        this.events = events;
+        selectionsLeft = (long) SELECTIONS_MAX + events.size();
         none = Selection.none(new EventSet(store, events));
         for (int i = 0; i < events.size(); i++) {
             index = i;
@@ -43,6 +53,11 @@ final class Matching {
             matched.add(watcher);
             selected = none;
         }
+        if (selectionsLeft < 0) {
+            watcher.selection = none;
+            return;
+        }
+        selectionsLeft -= selected.isFollowedBy(index) ? 0 : 1;
         watcher.selection = selected.plus(index);
     }
 
@@ -53,6 +68,15 @@ final class Matching {
             throw new AssertionError("nothing was selected for watcher " + watcher.id);
         }
         watcher.selection = null;
+        if (selectionsLeft < 0) {
+            selected = none.unshared();
+            for (int i = 0; i < events.size(); i++) {
+                if (watcher.wants(events.get(i))
+                        && watcher.range.contains(events.get(i).key())) {
+                    selected = selected.plus(i);
+                }
+            }
+        }
         return selected.delivery(watcher.prevKv);
     }
 }

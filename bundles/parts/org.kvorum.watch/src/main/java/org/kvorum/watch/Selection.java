@@ -44,6 +44,16 @@ final class Selection {
         return new Selection(set, null, -1, 0);
     }
 
+    /** Returns the root of another tree for the same events. */
+    Selection unshared() {
+        return none(set);
+    }
+
+    /** Returns whether the last call of {@link #plus} has added this event. */
+    boolean isFollowedBy(int event) {
+        return longer != null && longer.last == event;
+    }
+
     /** Returns the selection with one more event. */
     Selection plus(int event) {
         var found = longer;

@@ -3,7 +3,9 @@ package org.kvorum.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,6 +53,86 @@ final class LoopWatchHubTest {
     private List<String> come() {
         loop.runAll();
         return sink.take();
+    }
+
+    @Test
+    void refusesWatchersBeyondItsMemoryUntilOneIsCancelled() {
+        sink.heldMax = 10_000;
+        watch(key("a".repeat(6_000)), 0);
+        watch(key("b".repeat(6_000)), 0);
+        watch(range("z", "a"), 0);
+        assertThat(come()).hasSize(3).element(1).asString().contains("canceled", "not enough memory");
+
+        stream.cancel(0);
+        come();
+        assertThat(sink.held).isZero();
+        watch(key("b".repeat(6_000)), 0);
+        assertThat(come()).containsExactly("1@1 created");
+    }
+
+    @Test
+    void endsAStreamWhoseRequestsPileUp() {
+        sink.heldMax = 10_000;
+        for (int i = 0; i < 1_000; i++) {
+            stream.requestProgress();
+        }
+        come();
+
+        assertThat(sink.ended).isTrue();
+        assertThat(sink.held).isZero();
+    }
+
+    @Test
+    void aWatcherDoesNotKeepItsRequestInMemory() {
+        var checked = new ArrayList<KeyRange>();
+        WatchAccess access = (caller, keys) -> checked.add(keys) ? "" : "never";
+        LoopWatchHub.open(store, new WatchOptions(INTERVAL, 300, access), new Random(7), loop, HubLimits.of(1 << 20))
+                .open(sink)
+                .create(WatchCreate.of(KeyRange.single(Bytes.wrap(new byte[1 << 20], 5, 3)), 0, Caller.process()));
+        come();
+
+        assertThat(checked.get(checked.size() - 1).key().backingArray()).hasSize(3);
+    }
+
+    /** Each watcher gets other events, so a list for each would have 2 million elements. */
+    @Test
+    void selectsTheEventsOfManyDifferentIntervalsOnlyWhenTheyAreSent() {
+        for (int i = 1000; i < 3000; i++) {
+            watch(range("k" + i, "l"), 0);
+            store.put("k" + i, "v");
+        }
+        come();
+        sink.ready = false;
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        store.publish();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        loop.runAll();
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(20_000_000);
+
+        sink.messages.clear();
+        sink.ready = true;
+        stream.ready();
+        loop.runAll();
+        assertThat(sink.messages).hasSize(2000).allSatisfy(message -> {
+            assertThat(message.events().size()).isEqualTo(2000 - message.watchId());
+            assertThat(message.events().get(0).event().key()).hasToString("k" + (1000 + message.watchId()));
+        });
+    }
+
+    @Test
+    void answersProgressOnlyWhenNoWatcherStartsInTheFuture() {
+        watch(key("a"), 0);
+        watch(key("a"), 50);
+        watch(key("b"), 50);
+        stream.cancel(1);
+        come();
+        stream.requestProgress();
+        assertThat(come()).isEmpty();
+
+        stream.cancel(2);
+        come();
+        stream.requestProgress();
+        assertThat(come()).hasSize(1);
     }
 
     @Test

@@ -12,11 +12,26 @@ final class RecordingSink implements WatchSink {
     final List<WatchMessage> messages = new ArrayList<>();
     boolean ready = true;
     int flushes;
+    long held;
+    long heldMax = Long.MAX_VALUE;
+    boolean ended;
     private int taken;
 
     @Override
     public boolean isReady() {
         return ready;
+    }
+
+    @Override
+    public boolean hold(long bytes) {
+        boolean room = bytes <= heldMax - held;
+        held += room ? bytes : 0;
+        return room;
+    }
+
+    @Override
+    public void ended() {
+        ended = true;
     }
 
     @Override

@@ -108,6 +108,16 @@ final class RelayedStream implements WatchStream, WatchSink {
     }
 
     @Override
+    public boolean hold(long bytes) {
+        try {
+            return receiver.hold(bytes);
+        } catch (RuntimeException | LinkageError | AssertionError e) {
+            lose(e);
+            return false;
+        }
+    }
+
+    @Override
     public void flush() {
         try {
             receiver.flush();

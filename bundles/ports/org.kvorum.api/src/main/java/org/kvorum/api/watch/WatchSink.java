@@ -3,7 +3,7 @@ package org.kvorum.api.watch;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Receives the messages of a stream. Called on the hub's loop only; must not block. */
+/** Receives the messages of a stream. Called on the hub's loop only, except {@link #hold}; must not block. */
 @ConsumerType
 public interface WatchSink {
     /** Returns whether the sink can take more messages. After {@code false}, the hub holds events back until {@link WatchStream#ready()} is called. */
@@ -11,6 +11,14 @@ public interface WatchSink {
 
     /** Receives a message. Control messages (created, canceled) may come even if the sink is not ready. */
     void send(WatchMessage message);
+
+    /**
+     * Counts memory that the hub uses for this stream; a negative number releases it. Returns {@code false}, and counts nothing, if there is not enough: the hub
+     * then refuses the new watcher, or ends a stream whose requests pile up. The sink releases the rest itself when the stream is closed. Thread-safe.
+     */
+    default boolean hold(long bytes) {
+        return true;
+    }
 
     /** Called after a series of messages, to flush them together. */
     default void flush() {}
