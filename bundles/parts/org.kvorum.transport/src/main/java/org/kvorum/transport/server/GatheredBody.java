@@ -36,6 +36,11 @@ final class GatheredBody implements RequestBody {
     }
 
     @Override
+    public int bytes() {
+        return length;
+    }
+
+    @Override
     public void end() {
         if (given) {
             tooLong.run();

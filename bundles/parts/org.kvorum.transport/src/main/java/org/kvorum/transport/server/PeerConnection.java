@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.sockets.ConnectionFailures;
 import org.kvorum.transport.peer.StreamOutlet;
 import org.slf4j.Logger;
@@ -34,9 +35,11 @@ import org.slf4j.LoggerFactory;
 final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final long LINGER_SECONDS = 5;
+    private static final int SMALL_BYTES = 32 * 1024;
 
     private final Function<Exchange, RequestBody> router;
     private final Consumer<Throwable> broken;
+    private final MemoryBudget.Pool memory;
     private @Nullable Turn turn;
     private @Nullable StreamOutlet outlet;
 
@@ -44,9 +47,11 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
      * Creates the handler of one connection.
      *
      * @param router selects the receiver of each request's body
+     * @param memory counts the bodies that have not arrived completely
      * @param broken called for faults in the code; failures of the connection only end it
      */
-    PeerConnection(Function<Exchange, RequestBody> router, Consumer<Throwable> broken) {
+    PeerConnection(Function<Exchange, RequestBody> router, MemoryBudget.Pool memory, Consumer<Throwable> broken) {
+        this.memory = memory;
         this.router = router;
         this.broken = broken;
     }
@@ -58,8 +63,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part instanceof HttpRequest request) {
-            if (turn != null) {
-                // The protocol does not allow another request before the answer.
+            if (turn != null || !context.channel().isWritable()) {
+                // The protocol does not allow another request before the answer is read.
                 context.close();
                 return;
             }
@@ -120,6 +125,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
         private final Channel channel;
         private final HttpRequest request;
         private @Nullable RequestBody body;
+        private int bodyBytes;
         private boolean received;
         private boolean answered;
 
@@ -132,9 +138,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             var taker = body;
             if (taker != null && !answered && content.content().isReadable()) {
                 taker.part(content.content());
+                if (!count(taker.bytes())) {
+                    aborted();
+                    answer(HttpAnswers.text(503, "not enough memory for the request; try again"));
+                }
             }
             if (content instanceof LastHttpContent) {
                 received = true;
+                count(0);
                 body = null;
                 if (taker != null && !answered) {
                     taker.end();
@@ -143,7 +154,18 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             }
         }
 
+        /** Returns {@code false} if there is not enough memory. Large bodies leave room for small ones, and for clients. */
+        private boolean count(int bytes) {
+            long limit = bytes <= SMALL_BYTES ? memory.bytesMax() : memory.bytesMax() / 4 * 3;
+            if (!memory.take(bytes - bodyBytes, bytes <= bodyBytes ? Long.MAX_VALUE : limit)) {
+                return false;
+            }
+            bodyBytes = bytes;
+            return true;
+        }
+
         void aborted() {
+            count(0);
             if (body != null) {
                 body.aborted();
                 body = null;

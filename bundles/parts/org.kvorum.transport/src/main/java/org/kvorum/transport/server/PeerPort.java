@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.sockets.Admission;
@@ -29,7 +30,9 @@ import org.kvorum.transport.peer.Local;
 public final class PeerPort implements AutoCloseable {
     private static final long REQUEST_SECONDS = 300;
     private static final int CHUNK_BYTES_MAX = 256 << 10;
-    private static final int HEADER_BYTES_MAX = 1 << 20;
+
+    /** Peers send a few short headers. Each connection may keep this much in memory. */
+    private static final int HEADER_BYTES_MAX = 16 << 10;
 
     private final PeerLoop loop;
     private final Environment environment;
@@ -113,7 +116,10 @@ public final class PeerPort implements AutoCloseable {
                                         .setMaxChunkSize(CHUNK_BYTES_MAX)
                                         .setMaxHeaderSize(HEADER_BYTES_MAX)),
                                 new ReceivingTimeout(REQUEST_SECONDS),
-                                new PeerConnection(exchange -> router.apply(exchange), broken));
+                                new PeerConnection(
+                                        exchange -> router.apply(exchange),
+                                        environment.memory().pool(Share.CONNECTIONS),
+                                        broken));
             }
         };
     }

@@ -11,6 +11,11 @@ interface RequestBody {
     /** Called when the body is complete. */
     void end();
 
+    /** Returns how much memory the received parts use. */
+    default int bytes() {
+        return 0;
+    }
+
     /** Called when the connection has ended before the body was complete. */
     void aborted();
 }
