@@ -42,7 +42,7 @@ final class ClientPorts implements AutoCloseable {
      */
     ClientPorts(EdgeSettings settings, Environment environment, Metrics metrics, EventLoops loops) {
         this.settings = settings;
-        this.memory = new ClientMemory(environment.memory().bytes(Share.CONNECTIONS));
+        this.memory = new ClientMemory(environment.memory().pool(Share.CONNECTIONS));
         this.security = security(settings, environment, metrics);
         this.listeners = new Listeners(loops, environment, settings.sharesPorts(), memory);
         this.profiling = settings.profiles()

@@ -21,7 +21,15 @@ import org.kvorum.api.env.Ticker;
 
 /** An environment with real threads and a fixed clock. */
 class TestEnvironment implements Environment {
-    private final MemoryBudget memory = new MemoryBudget(1L << 30);
+    private final MemoryBudget memory;
+
+    TestEnvironment() {
+        this(new MemoryBudget(1L << 30));
+    }
+
+    TestEnvironment(MemoryBudget memory) {
+        this.memory = memory;
+    }
 
     @Override
     public InstantSource clock() {

@@ -81,7 +81,12 @@ final class HubStream implements WatchStream {
         if (refusal.isEmpty() && !sink.hold(bytes(range))) {
             refusal = NO_MEMORY;
         }
-        var reason = refusal;
+        submit(request, refusal);
+    }
+
+    /** Passes a request to the loop, with the reason to refuse it if there is one. */
+    private void submit(WatchCreate request, String reason) {
+        var range = request.keys();
         // The keys may be parts of a much larger message, which must not stay in memory.
         var kept = new WatchCreate(
                 reason.isEmpty()
@@ -128,7 +133,7 @@ final class HubStream implements WatchStream {
 
     @Override
     public void refuse(WatchCreate request, String reason) {
-        hub.run(() -> createNow(request, request.keys(), reason));
+        submit(request, reason);
     }
 
     @Override

@@ -113,6 +113,8 @@ class DecodersTest {
             "MaintenanceService",
             "SnapshotStream",
             "WatchRequest",
+            // only counts the elements of a request: MemoryEdgeTest
+            "RequestBytes",
             "LeaderKey",
             "LeaderMessage",
             "NameLeaseValue",

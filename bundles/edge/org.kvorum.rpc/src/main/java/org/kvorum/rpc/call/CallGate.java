@@ -33,6 +33,11 @@ public interface CallGate {
      */
     Caller identify(RpcContext context, @Nullable String commonName);
 
+    /** Returns whether clients without credentials are strangers, who get only a small part of the memory. */
+    default boolean needsCredentials() {
+        return false;
+    }
+
     /**
      * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the member has joined its cluster, through an
      * election if it requires a leader, and for the login of its token, which may have happened on another member just now.

@@ -20,6 +20,11 @@ public record CountedMessage(LongMessage message, Call call) implements LongMess
     }
 
     @Override
+    public long heldBytes() {
+        return message.heldBytes();
+    }
+
+    @Override
     public long partBytesMax() {
         return message.partBytesMax();
     }

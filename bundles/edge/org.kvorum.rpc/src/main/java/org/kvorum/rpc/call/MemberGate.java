@@ -170,6 +170,11 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     @Override
+    public boolean needsCredentials() {
+        return member.auth().isEnabled();
+    }
+
+    @Override
     public Caller identify(RpcContext context, @Nullable String commonName) {
         var auth = member.auth();
         if (!auth.isEnabled()) {

@@ -11,7 +11,10 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.MountedMethod;
+import org.kvorum.rpc.call.RequestBytes;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.sockets.AddressText;
@@ -30,6 +33,8 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
 
     private @Nullable List<Runnable> onCancel;
     private boolean cancelled;
+    private volatile ClientMemory.@Nullable Claim claim;
+    private volatile boolean released;
 
     GrpcCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
         this.call = call;
@@ -47,7 +52,57 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
     @Override
     public Caller caller() {
         var caller = methods.gate().identify(this, call.certificateUser());
+        var memory = call.memory();
+        if (memory != null && caller.kind() == Caller.Kind.USER) {
+            memory.trust();
+        }
         return (!call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process()).in(counted);
+    }
+
+    /** Finds out whether the client is a stranger, before its request needs memory. */
+    final void introduce() {
+        var memory = call.memory();
+        if (memory != null && !memory.isKnown()) {
+            var gate = methods.gate();
+            if (!gate.needsCredentials()
+                    || gate.identify(this, call.certificateUser()).kind() == Caller.Kind.USER) {
+                memory.trust();
+            }
+        }
+    }
+
+    @Override
+    public boolean hold(long bytes) {
+        var open = claim();
+        return open == null || open.hold(bytes);
+    }
+
+    /** Continues to count a request whose client has left, until {@link #release}. */
+    final void abandon(Bytes request) {
+        var open = released ? null : claim();
+        if (open != null) {
+            open.abandon(RequestBytes.CALL_BYTES + RequestBytes.of(call.method(), request));
+        }
+    }
+
+    /** Releases what {@link #hold} and {@link #abandon} have counted, and will count. */
+    final void release() {
+        released = true;
+        var open = claim;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private synchronized ClientMemory.@Nullable Claim claim() {
+        var memory = call.memory();
+        if (claim == null && memory != null) {
+            claim = memory.claim();
+            if (released) {
+                release();
+            }
+        }
+        return claim;
     }
 
     @Override

@@ -19,6 +19,8 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
     /** A stream is not ready while more bytes than this wait in the transport. */
     private static final int READY_BYTES = 256 * 1024;
 
+    private static final int LARGE_BYTES = 16 * 1024;
+
     private volatile @Nullable RequestStream requests;
 
     private volatile boolean halfClosed;
@@ -28,6 +30,9 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
 
     /** Whether the next request is held back until there is room for its answer; event loop only. */
     private boolean heldBack;
+
+    /** The only request, if it is large and not answered yet: the member may keep it after the client has left. */
+    private volatile @Nullable Bytes largeRequest;
 
     private final long startNanos;
     private final Object sending = new Object();
@@ -44,6 +49,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
     }
 
     void open(StreamHandler handler) {
+        introduce();
         mounted.metrics().started();
         call.readyBytes(READY_BYTES);
         var turn = methods.gate().turn(mounted, this);
@@ -97,6 +103,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
             return;
         }
         requested = true;
+        largeRequest = takesOne() && message.length() > LARGE_BYTES ? message : null;
         var opened = requests;
         if (opened != null && !isOver()) {
             opened.next(message);
@@ -184,6 +191,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
 
     @Override
     public void complete() {
+        answered();
         synchronized (sending) {
             if (!closed) {
                 closed = true;
@@ -196,6 +204,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
 
     @Override
     public void fail(RpcException error) {
+        answered();
         synchronized (sending) {
             if (!closed) {
                 closed = true;
@@ -212,6 +221,11 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         over();
     }
 
+    private void answered() {
+        largeRequest = null;
+        release();
+    }
+
     private boolean isOver() {
         synchronized (sending) {
             return closed;
@@ -222,6 +236,12 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         counted.end();
         methods.gate().unfollow(this);
         methods.closed(this);
+        var large = largeRequest;
+        if (large == null) {
+            release();
+        } else if (!isCancelled()) {
+            abandon(large);
+        }
         if (cancel()) {
             var opened = requests;
             if (opened != null) {

@@ -10,6 +10,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.CountedMessage;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
@@ -38,11 +39,15 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
     /** Whether the request was refused already, so that no handler may answer it; event loop only. */
     private boolean refused;
 
+    /** Whether the request is passed on; event loop only. */
+    private boolean begun;
+
     UnaryCall(Exchange call, MountedMethod mounted, RpcMethod.Unary method, GrpcMethods methods) {
         super(call, mounted, methods);
         this.method = method;
         this.startNanos = methods.nanos();
         mounted.metrics().started();
+        introduce();
         // Request two messages, to detect a client that sends more than one.
         call.request(2);
     }
@@ -70,6 +75,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
             fail(noRequest());
             return;
         }
+        begun = true;
         var turn = methods.gate().turn(mounted, this);
         if (turn == null) {
             handle(message);
@@ -99,6 +105,9 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
 
     @Override
     public void onCancel() {
+        if (begun && request != null) {
+            abandon(request);
+        }
         cancel();
     }
 
@@ -118,6 +127,11 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
     @Override
     public void send(LongMessage message) {
         var response = CountedMessage.of(message, counted);
+        if (!hold(response.heldBytes())) {
+            response.release();
+            fail(ClientMemory.usedUp());
+            return;
+        }
         var answers = methods.longAnswers();
         long length = response.length();
         if (length > LongAnswers.WHOLE_BYTES_MAX || !answers.reserve(length)) {
@@ -191,6 +205,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
 
     private void ended(@Nullable RpcException error, int responseBytes) {
         mounted.metrics().handled(error == null ? StatusCode.OK : error.code());
+        release();
         long nanos = methods.nanos() - startNanos;
         mounted.metrics().took(nanos);
         if (nanos > methods.warningNanos()) {

@@ -97,12 +97,10 @@ final class Gateway {
                 return;
             }
             try {
-                var request = messages.encode(descriptor.getInputType(), json.toStringUtf8());
+                var request = context.convert(descriptor, json, requestBytesMax);
                 mounted.metrics().received(request.length());
                 var turn = gate.turn(mounted, context);
-                if (request.length() > requestBytesMax) {
-                    reply.fail(tooLarge(request.length(), requestBytesMax));
-                } else if (turn == null) {
+                if (turn == null) {
                     gate.handle(mounted, method, context, request, reply);
                 } else {
                     var unused =
@@ -111,7 +109,7 @@ final class Gateway {
             } catch (InvalidProtocolBufferException e) {
                 reply.fail(new RpcException(
                         StatusCode.INVALID_ARGUMENT,
-                        "the body is no " + descriptor.getInputType().getName() + " in JSON: " + reason(e)));
+                        "the body is no " + descriptor.getInputType().getName() + " in JSON: " + e.getMessage()));
             } catch (RuntimeException e) {
                 reply.fail(RpcException.of(e));
             }
@@ -120,8 +118,7 @@ final class Gateway {
                 bodyBytesMax,
                 whenComplete,
                 refusal -> reply.fail(new RpcException(StatusCode.RESOURCE_EXHAUSTED, refusal)));
-        context.startDeadline(
-                () -> reply.fail(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded")));
+        context.startDeadline(reply::expire);
         return new HttpBody() {
             @Override
             public void part(Bytes bytes) {
@@ -150,18 +147,10 @@ final class Gateway {
 
             @Override
             public void gone() {
+                context.abandon();
                 context.cancel();
             }
         };
-    }
-
-    /** Returns the reason without the names of Java classes, and without the advice to programmers in the further lines. */
-    private static String reason(InvalidProtocolBufferException malformed) {
-        Throwable root = malformed;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return String.valueOf(root.getMessage()).lines().findFirst().orElse("");
     }
 
     private static HttpBody refuse(HttpExchange exchange, RpcException error) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,12 +15,16 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.MountedMethod;
+import org.kvorum.rpc.call.RequestBytes;
 import org.kvorum.sockets.AddressText;
 
 /** The context of an HTTP call: the headers are its metadata, and the end of the connection cancels it. */
 final class GatewayContext implements RpcContext {
+    private static final int SHORT_BYTES = 4 * 1024;
     private static final String PREFIX = "grpcgateway-";
     private static final Set<String> STANDARD_HEADERS = Set.of(
             "accept",
@@ -51,7 +57,12 @@ final class GatewayContext implements RpcContext {
     private final Call counted;
     private final @Nullable Duration timeout;
     private final List<Runnable> onCancel = new ArrayList<>();
+    private final ClientMemory.@Nullable Claim claim;
     private boolean cancelled;
+
+    /** The memory of the last request; event loop only. */
+    private long requestBytes;
+
     private @Nullable Runnable stopDeadline;
 
     /**
@@ -67,6 +78,54 @@ final class GatewayContext implements RpcContext {
         var given = text == null || text.isEmpty() ? Duration.ZERO : timeout(text);
         // As in etcd's gateway, zero means no limit.
         this.timeout = given.isZero() ? null : given;
+        var memory = exchange.memory();
+        if (memory != null && !memory.isKnown() && (!gate.needsCredentials() || caller().kind() == Caller.Kind.USER)) {
+            memory.trust();
+        }
+        this.claim = memory == null ? null : memory.claim();
+    }
+
+    @Override
+    public boolean hold(long bytes) {
+        return claim == null || claim.hold(bytes);
+    }
+
+    /**
+     * Converts a request, and counts its memory until the next one or {@link #release}.
+     *
+     * @throws RpcException if it is too large, or there is not enough memory
+     */
+    Bytes convert(MethodDescriptor method, Bytes json, int bytesMax) throws InvalidProtocolBufferException {
+        count((long) JsonRequest.COPIES * json.length());
+        var request = JsonRequest.encode(method.getInputType(), json);
+        if (request.length() > bytesMax) {
+            throw Gateway.tooLarge(request.length(), bytesMax);
+        }
+        count(RequestBytes.of(method.getService().getFullName() + "/" + method.getName(), request));
+        return request;
+    }
+
+    /** A short request is not counted, so that it is served also when memory is short. */
+    private void count(long bytes) {
+        long counted = bytes <= SHORT_BYTES ? 0 : bytes;
+        if (counted != requestBytes && !hold(counted - requestBytes)) {
+            throw ClientMemory.usedUp();
+        }
+        requestBytes = counted;
+    }
+
+    /** Continues to count the request of a client that has left, until the handler answers. */
+    void abandon() {
+        if (claim != null) {
+            claim.abandon(RequestBytes.CALL_BYTES);
+        }
+    }
+
+    /** Releases the memory of the call. */
+    void release() {
+        if (claim != null) {
+            claim.close();
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.CountedMessage;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
@@ -46,6 +47,7 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void send(Bytes response) {
+        context.release();
         context.counted().responded(response.length());
         context.counted().end();
         if (answered.compareAndSet(false, true)) {
@@ -59,6 +61,11 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void send(LongMessage response) {
+        if (!context.hold(response.heldBytes())) {
+            response.release();
+            fail(ClientMemory.usedUp());
+            return;
+        }
         longAnswers.stream(CountedMessage.of(response, context.counted()), this);
     }
 
@@ -79,6 +86,14 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void stream(LongMessage response) {
+        try {
+            write(response);
+        } finally {
+            context.release();
+        }
+    }
+
+    private void write(LongMessage response) {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
@@ -101,6 +116,17 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void fail(RpcException error) {
+        context.release();
+        refuse(error);
+    }
+
+    /** Answers that the client's time is over. The member may still work on the request. */
+    void expire() {
+        context.abandon();
+        refuse(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded"));
+    }
+
+    private void refuse(RpcException error) {
         context.counted().end();
         if (answered.compareAndSet(false, true)) {
             context.ended();

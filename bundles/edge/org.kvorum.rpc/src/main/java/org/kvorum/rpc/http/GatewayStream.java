@@ -19,6 +19,9 @@ import org.kvorum.rpc.call.MountedMethod;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
 final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderStream {
+    /** The objects of a request that waits. */
+    private static final int EARLY_OVERHEAD_BYTES = 48;
+
     private final HttpExchange exchange;
     private final GatewayContext context;
     private final MountedMethod mounted;
@@ -32,9 +35,9 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
     private volatile @Nullable RequestStream requests;
 
     /** Requests that have arrived before the stream was open; event loop only. */
-    private final List<String> early = new ArrayList<>(0);
+    private final List<Bytes> early = new ArrayList<>(0);
 
-    private int earlyChars;
+    private int earlyBytes;
     private boolean endedEarly;
     private boolean begun;
     private boolean closed;
@@ -78,7 +81,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
     private void catchUp() {
         early.forEach(this::request);
         early.clear();
-        earlyChars = 0;
+        earlyBytes = 0;
         if (endedEarly) {
             end();
         }
@@ -118,12 +121,12 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         for (var json : objects.feed(bytes)) {
             if (requests == null) {
                 early.add(json);
-                earlyChars += json.length();
+                earlyBytes += json.length() + EARLY_OVERHEAD_BYTES;
             } else {
                 request(json);
             }
         }
-        int waiting = objects.pendingBytes() + earlyChars;
+        int waiting = objects.pendingBytes() + earlyBytes;
         if (waiting > jsonBytesMax) {
             abort(Gateway.tooLarge(waiting, jsonBytesMax));
         }
@@ -137,21 +140,21 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         }
         if (takesOne() && !requested) {
             // A missing body is an empty message.
-            request("");
+            request(Bytes.EMPTY);
         }
         halfClose();
     }
 
     @Override
     public int bytes() {
-        return objects.pendingBytes() + earlyChars;
+        return objects.pendingBytes() + earlyBytes;
     }
 
     @Override
     public void refuse() {
         objects.clear();
         early.clear();
-        earlyChars = 0;
+        earlyBytes = 0;
         abort(new RpcException(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
     }
 
@@ -236,24 +239,22 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         fail(error);
     }
 
-    private void request(String json) {
+    private void request(Bytes json) {
         var open = requests;
         // Like etcd's gateway, ignore further requests.
         if (open == null || halfClosed || isOver() || (requested && takesOne())) {
             return;
         }
         try {
-            var request = messages.encode(descriptor.getInputType(), json);
+            var request = context.convert(descriptor, json, requestBytesMax);
             mounted.metrics().received(request.length());
-            if (request.length() > requestBytesMax) {
-                abort(Gateway.tooLarge(request.length(), requestBytesMax));
-                return;
-            }
             requested = true;
             open.next(request);
         } catch (InvalidProtocolBufferException e) {
             // Like etcd's gateway, treat malformed JSON as the end of the requests, without an error.
             halfClose();
+        } catch (RpcException e) {
+            abort(e);
         }
     }
 
@@ -278,6 +279,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
     private void over() {
         context.counted().end();
         gate.unfollow(this);
+        context.release();
         if (context.cancel()) {
             var open = requests;
             if (open != null) {

@@ -28,7 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.sockets.AddressText;
 
 /** A request and its response, which any thread may send, but only once. */
@@ -97,6 +99,11 @@ final class HttpExchange {
 
     HttpHeaders headers() {
         return request.headers();
+    }
+
+    /** Returns the memory of the connection; {@code null} if it is not counted. */
+    ClientMemory.@Nullable Part memory() {
+        return ClientMemory.partOf(connection);
     }
 
     /** Returns the session if the connection uses TLS. */

@@ -40,7 +40,7 @@ final class HttpServer implements HttpSide {
             pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         }
         // Each handler is added directly after the same one, so the last one added is the first.
-        pipeline.addAfter(after, null, new HttpConnection(router, memory.part()));
+        pipeline.addAfter(after, null, new HttpConnection(router, memory.part(pipeline.channel())));
         pipeline.addAfter(after, null, new DateStamp(clock));
         pipeline.addAfter(after, null, new HttpServerExpectContinueHandler());
         pipeline.addAfter(

@@ -2,7 +2,6 @@
 package org.kvorum.rpc.http;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
@@ -15,8 +14,8 @@ final class JsonObjects {
     private boolean escaped;
 
     /** Adds a part of the body and returns the objects that are now complete. */
-    List<String> feed(Bytes part) {
-        var complete = new ArrayList<String>(1);
+    List<Bytes> feed(Bytes part) {
+        var complete = new ArrayList<Bytes>(1);
         for (int i = 0; i < part.length(); i++) {
             byte next = part.at(i);
             if (depth == 0 && next != '{') {
@@ -25,8 +24,8 @@ final class JsonObjects {
             }
             current.write(next);
             if (step(next)) {
-                complete.add(current.toString(StandardCharsets.UTF_8));
-                current.reset();
+                complete.add(Bytes.wrap(current.toByteArray()));
+                clear();
             }
         }
         return complete;
@@ -39,7 +38,7 @@ final class JsonObjects {
 
     /** Forgets the incomplete object. */
     void clear() {
-        current = new ByteArrayOutputStream(0);
+        current = new ByteArrayOutputStream();
     }
 
     /** Returns whether the byte ends an object. */

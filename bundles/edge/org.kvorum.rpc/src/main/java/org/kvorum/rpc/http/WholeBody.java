@@ -63,7 +63,9 @@ final class WholeBody implements HttpBody {
         if (!refusal.isEmpty()) {
             whenRefused.accept(refusal);
         } else {
-            whenComplete.accept(Bytes.wrap(gathered.toByteArray()));
+            var whole = Bytes.wrap(gathered.toByteArray());
+            gathered = new ByteArrayOutputStream(0);
+            whenComplete.accept(whole);
         }
     }
 }

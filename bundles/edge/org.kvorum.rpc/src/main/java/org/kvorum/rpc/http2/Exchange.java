@@ -5,6 +5,7 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 
 /** The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is ignored. Thread-safe; never blocks. */
 public interface Exchange {
@@ -25,6 +26,11 @@ public interface Exchange {
     /** Returns the user that the certificate of the client names; {@code null} if no certificate identifies it. */
     @Nullable
     String certificateUser();
+
+    /** Returns the memory of the connection; {@code null} for a client in the same process. */
+    default ClientMemory.@Nullable Part memory() {
+        return null;
+    }
 
     /** Accepts this many more messages of the client. Others wait in the transport, and finally in the client. */
     void request(int messages);

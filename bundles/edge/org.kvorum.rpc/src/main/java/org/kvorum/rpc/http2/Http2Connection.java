@@ -707,7 +707,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void countUnread() {
         long change = unreadBytes - countedUnreadBytes;
-        if (memory.use(change)) {
+        if (memory.useForAnswers(change)) {
             countedUnreadBytes = unreadBytes;
         } else {
             disconnect(new Http2Error(Http2Error.ENHANCE_YOUR_CALM, "the client does not read its responses"));

@@ -8,14 +8,16 @@ import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.function.LongPredicate;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.rpc.call.RequestBytes;
 
 /** A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the event loop of the connection. */
-final class Http2Stream implements Exchange, WebExchange {
+final class Http2Stream implements Exchange, WebExchange, LongPredicate {
     private static final AtomicIntegerFieldUpdater<Http2Stream> UNSENT =
             AtomicIntegerFieldUpdater.newUpdater(Http2Stream.class, "unsent");
 
@@ -23,9 +25,6 @@ final class Http2Stream implements Exchange, WebExchange {
     private static final int COMPRESSED_BYTES_MAX = 64 * 1024;
 
     private static final int READY_BYTES = 32 * 1024;
-
-    /** The objects of a call, approximately. */
-    private static final int CALL_BYTES = 1024;
 
     final int id;
     final RequestHead head;
@@ -48,7 +47,10 @@ final class Http2Stream implements Exchange, WebExchange {
     private int consumed;
 
     /** How much memory the call uses, without its output. */
-    private int used;
+    private long used;
+
+    /** The memory of the last message when it is decoded. Its receiver may keep it until the next one, or until the call ends. */
+    private long messageBytes;
 
     private @Nullable Output first;
     private @Nullable Output last;
@@ -89,13 +91,13 @@ final class Http2Stream implements Exchange, WebExchange {
         this.isCall = isCall;
         this.requested = isCall ? 0 : Integer.MAX_VALUE;
         this.window = window;
-        this.messages = new MessageReader(messageBytesMax, head.gzip());
+        this.messages = new MessageReader(messageBytesMax, head.gzip(), this);
         this.used = bytes(head);
     }
 
     /** Returns how much memory a call needs at its beginning. */
     static int bytes(RequestHead head) {
-        return CALL_BYTES + head.bytes();
+        return RequestBytes.CALL_BYTES + head.bytes();
     }
 
     @Override
@@ -255,13 +257,41 @@ final class Http2Stream implements Exchange, WebExchange {
         return true;
     }
 
-    private int receivedBytes() {
-        return messages.bytes() + (held == null ? 0 : held.remaining()) + (events == null ? 0 : events.heldBytes());
+    /** Counts a message of this size instead of the last one. Returns {@code false} if there is not enough memory. */
+    @Override
+    public boolean test(long bytes) {
+        messageBytes = bytes;
+        if (use(receivedBytes())) {
+            return true;
+        }
+        messageBytes = 0;
+        return false;
+    }
+
+    /** Returns the message if there is memory to decode it, otherwise a refusal. */
+    private Request admit(Request received) {
+        if (received.refusal() != null || test(RequestBytes.of(head.method(), received.message()))) {
+            return received;
+        }
+        messages.refuse();
+        return Request.refused(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP);
+    }
+
+    @Override
+    public ClientMemory.Part memory() {
+        return connection.memory();
+    }
+
+    private long receivedBytes() {
+        return messageBytes
+                + messages.bytes()
+                + (held == null ? 0 : held.remaining())
+                + (events == null ? 0 : events.heldBytes());
     }
 
     /** Changes the memory for the received data. Returns {@code false} if there is not enough. */
-    private boolean use(int received) {
-        int now = over ? 0 : bytes(head) + received;
+    private boolean use(long received) {
+        long now = over ? 0 : bytes(head) + received;
         if (!connection.memory().use(now - used)) {
             return false;
         }
@@ -273,8 +303,7 @@ final class Http2Stream implements Exchange, WebExchange {
     void clientDone() {
         clientDone = true;
         deliver();
-        // From here on, the limits of the member apply.
-        var unused = use(held == null ? 0 : held.remaining());
+        var unused = use(receivedBytes());
     }
 
     boolean isClientDone() {
@@ -308,7 +337,7 @@ final class Http2Stream implements Exchange, WebExchange {
                 break;
             }
             requested--;
-            events.onMessage(message);
+            events.onMessage(isCall ? admit(message) : message);
         }
         delivering = false;
         consumed += in.position() - start;

@@ -4,10 +4,12 @@ package org.kvorum.rpc.http2;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.rpc.call.ClientMemory;
 
 /** Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of grpc-go. */
 final class MessageReader {
@@ -17,14 +19,12 @@ final class MessageReader {
 
     private final int bytesMax;
     private final boolean gzip;
+    private final LongPredicate room;
     private int prefixSeen;
     private boolean compressed;
     private int length;
     private byte[] message = NOTHING;
     private int filled;
-
-    /** The size of the last complete message, which its receiver may keep until the next one. */
-    private int delivered;
 
     private boolean refused;
 
@@ -33,8 +33,10 @@ final class MessageReader {
      *
      * @param bytesMax the largest message, also after decompression
      * @param gzip whether messages may be compressed
+     * @param room reserves this much memory for decompression; returns whether there is enough
      */
-    MessageReader(int bytesMax, boolean gzip) {
+    MessageReader(int bytesMax, boolean gzip, LongPredicate room) {
+        this.room = room;
         this.bytesMax = bytesMax;
         this.gzip = gzip;
     }
@@ -97,22 +99,20 @@ final class MessageReader {
         }
     }
 
-    /** Returns how much memory the messages use. */
+    /** Returns how much memory the incomplete message uses. */
     int bytes() {
-        return message.length + delivered;
+        return message.length;
     }
 
     /** Skips the rest of the call. */
     void refuse() {
         refused = true;
         message = NOTHING;
-        delivered = 0;
     }
 
     private Request complete() {
         var bytes = message;
         message = NOTHING;
-        delivered = bytes.length;
         if (!compressed) {
             return Request.of(Bytes.wrap(bytes));
         }
@@ -126,9 +126,18 @@ final class MessageReader {
     private Request decompress(byte[] bytes) {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             // Stops at the limit, because a small message may contain a very large one.
-            var content = in.readNBytes(bytesMax);
+            var content = NOTHING;
+            int size = 0;
+            while (size == content.length && size < bytesMax) {
+                int capacity = (int) Math.min(bytesMax, Math.max(2L * size, 2L * bytes.length));
+                if (!room.test(capacity)) {
+                    return Request.refused(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP);
+                }
+                content = Arrays.copyOf(content, capacity);
+                size += in.readNBytes(content, size, capacity - size);
+            }
             return in.read() < 0
-                    ? Request.of(Bytes.wrap(content))
+                    ? Request.of(Bytes.wrap(content, 0, size))
                     : Request.refused(
                             StatusCode.RESOURCE_EXHAUSTED,
                             "grpc: received message after decompression larger than max " + bytesMax);

@@ -63,7 +63,8 @@ public final class Listeners implements AutoCloseable {
         return new ProtocolSniffer(
                 security,
                 http,
-                user -> new Http2Connection(methods, http, limits, environment.ticker(), user, memory.part()));
+                memory,
+                (user, part) -> new Http2Connection(methods, http, limits, environment.ticker(), user, part));
     }
 
     /**

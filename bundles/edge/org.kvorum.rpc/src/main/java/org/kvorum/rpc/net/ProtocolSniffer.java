@@ -7,7 +7,8 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.http2.Http2Connection;
 import org.kvorum.rpc.http2.SocketReads;
 import org.kvorum.tls.CertificateNames;
@@ -18,14 +19,20 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
     private final PortSecurity security;
     private final HttpSide http;
-    private final Function<String, Http2Connection> http2;
+    private final ClientMemory memory;
+    private final BiFunction<String, ClientMemory.Part, Http2Connection> http2;
 
     /**
      * Creates the handler.
      *
      * @param http2 creates the handler for HTTP/2, for the user that the certificate of the client names
      */
-    ProtocolSniffer(PortSecurity security, HttpSide http, Function<String, Http2Connection> http2) {
+    ProtocolSniffer(
+            PortSecurity security,
+            HttpSide http,
+            ClientMemory memory,
+            BiFunction<String, ClientMemory.Part, Http2Connection> http2) {
+        this.memory = memory;
         this.security = security;
         this.http = http;
         this.http2 = http2;
@@ -34,6 +41,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         security.install(ctx.pipeline(), ctx.name());
+        memory.part(ctx.channel());
     }
 
     @Override
@@ -69,7 +77,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             // Such a port requires a certificate.
             user = CertificateNames.commonName(tls.engine().getSession()).orElse("");
         }
-        ctx.pipeline().addAfter(ctx.name(), null, http2.apply(user));
+        ctx.pipeline().addAfter(ctx.name(), null, http2.apply(user, memory.part(ctx.channel())));
         ctx.pipeline().remove(this);
     }
 }

@@ -25,6 +25,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.rpc.call.ClientMemory;
 
 /** {@code etcdserverpb.Lease}. */
 public final class LeaseService implements RpcService {
@@ -119,9 +120,15 @@ public final class LeaseService implements RpcService {
         /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
         private static final int WAITING_MAX = 1 << 17;
 
+        /** Waiting requests are counted in groups of this size, except for the first one. */
+        private static final int GROUP = 32;
+
+        private static final int GROUP_BYTES = GROUP * 32;
+
         private final RpcContext context;
         private final ResponseStream responses;
         private final Queue<Long> waiting = new ArrayDeque<>();
+        private int groups = 1;
         private boolean busy;
         private boolean halfClosed;
         private boolean over;
@@ -141,19 +148,31 @@ public final class LeaseService implements RpcService {
                 responses.fail(RpcException.of(e));
                 return;
             }
-            boolean tooMany;
+            RpcException refusal = null;
             synchronized (this) {
-                tooMany = waiting.size() == WAITING_MAX;
-                if (!tooMany && !over) {
+                if (waiting.size() == WAITING_MAX) {
+                    refusal = RpcException.of(ErrorCode.TOO_MANY_REQUESTS);
+                } else if (!makeRoom()) {
+                    refusal = ClientMemory.usedUp();
+                } else if (!over) {
                     waiting.add(id);
                 }
             }
-            if (tooMany) {
+            if (refusal != null) {
                 end();
-                responses.fail(RpcException.of(ErrorCode.TOO_MANY_REQUESTS));
+                responses.fail(refusal);
                 return;
             }
             renewAll();
+        }
+
+        private synchronized boolean makeRoom() {
+            if (waiting.size() < groups * GROUP) {
+                return true;
+            }
+            boolean held = context.hold(GROUP_BYTES);
+            groups += held ? 1 : 0;
+            return held;
         }
 
         @Override
@@ -204,6 +223,10 @@ public final class LeaseService implements RpcService {
             }
             var next = waiting.poll();
             busy = next != null;
+            if (groups > 1 && waiting.isEmpty()) {
+                context.hold(-(groups - 1L) * GROUP_BYTES);
+                groups = 1;
+            }
             return next;
         }
 

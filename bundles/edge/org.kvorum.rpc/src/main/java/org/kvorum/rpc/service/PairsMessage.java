@@ -80,6 +80,17 @@ final class PairsMessage implements LongMessage {
         return this;
     }
 
+    @Override
+    public long heldBytes() {
+        long bytes = 0;
+        for (var segment : segments) {
+            bytes += segment instanceof Segment.Pairs stored
+                    ? (long) StoredPairs.ROW_BYTES * stored.pairs().size()
+                    : ((Segment.Whole) segment).bytes().length();
+        }
+        return bytes;
+    }
+
     private PairsMessage whole(Bytes bytes) {
         segments.add(new Segment.Whole(bytes));
         length += bytes.length();

@@ -4,7 +4,6 @@ package org.kvorum.rpc.service;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.watch.WatchCreate;
@@ -62,7 +61,7 @@ public record WatchRequest(
         Bytes rangeEnd = Bytes.EMPTY;
         long startRevision = 0;
         boolean progressNotify = false;
-        var filters = new ArrayList<Integer>(0);
+        var filters = new boolean[2];
         boolean prevKv = false;
         long watchId = 0;
         boolean fragment = false;
@@ -73,7 +72,11 @@ public record WatchRequest(
                 case BYTES + 2 -> rangeEnd = in.bytes();
                 case VARINT + 3 -> startRevision = in.varint();
                 case VARINT + 4 -> progressNotify = in.bool();
-                case VARINT + 5, BYTES + 5 -> in.varints(filter -> filters.add((int) filter));
+                case VARINT + 5, BYTES + 5 ->
+                    in.varints(filter -> {
+                        filters[NO_PUT] |= (int) filter == NO_PUT;
+                        filters[NO_DELETE] |= (int) filter == NO_DELETE;
+                    });
                 case VARINT + 6 -> prevKv = in.bool();
                 case VARINT + 7 -> watchId = in.varint();
                 case VARINT + 8 -> fragment = in.bool();
@@ -84,8 +87,8 @@ public record WatchRequest(
                 new KeyRange(key, rangeEnd),
                 startRevision,
                 progressNotify,
-                filters.contains(NO_PUT),
-                filters.contains(NO_DELETE),
+                filters[NO_PUT],
+                filters[NO_DELETE],
                 prevKv,
                 watchId,
                 fragment,

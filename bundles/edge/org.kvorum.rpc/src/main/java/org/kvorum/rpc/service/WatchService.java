@@ -19,6 +19,7 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.rpc.call.ClientMemory;
 
 /** {@code etcdserverpb.Watch}. */
 public final class WatchService implements RpcService {
@@ -45,7 +46,7 @@ public final class WatchService implements RpcService {
     }
 
     private RequestStream open(RpcContext context, ResponseStream responses) {
-        return new Requests(context, member.watches().open(new Sink(headers, responses, times)), responses);
+        return new Requests(context, member.watches().open(new Sink(context, headers, responses, times)), responses);
     }
 
     /** Passes the requests of a stream to the hub. */
@@ -91,6 +92,7 @@ public final class WatchService implements RpcService {
     private static final class Sink implements WatchSink {
         private static final int BATCH_BYTES = 64 * 1024;
 
+        private final RpcContext context;
         private final Headers headers;
         private final ResponseStream responses;
         private final WatchTimes times;
@@ -99,8 +101,12 @@ public final class WatchService implements RpcService {
         private int batchEvents;
         private boolean batchAnswers;
 
-        Sink(Headers headers, ResponseStream responses, WatchTimes times) {
+        /** Whether the last attempt to get memory has failed. */
+        private volatile boolean shortOfMemory;
+
+        Sink(RpcContext context, Headers headers, ResponseStream responses, WatchTimes times) {
             this.times = times;
+            this.context = context;
             this.headers = headers;
             this.responses = responses;
         }
@@ -123,6 +129,15 @@ public final class WatchService implements RpcService {
         }
 
         @Override
+        public boolean hold(long bytes) {
+            boolean held = context.hold(bytes);
+            if (bytes > 0) {
+                shortOfMemory = !held;
+            }
+            return held;
+        }
+
+        @Override
         public void flush() {
             if (!batch.isEmpty()) {
                 FailPoint.BEFORE_SEND_WATCH_RESPONSE.reach();
@@ -139,7 +154,7 @@ public final class WatchService implements RpcService {
         /** Clients treat this like a stop of the server: they connect again and continue their watches. */
         @Override
         public void ended() {
-            responses.fail(RpcException.of(ErrorCode.STOPPED));
+            responses.fail(shortOfMemory ? ClientMemory.usedUp() : RpcException.of(ErrorCode.STOPPED));
         }
 
         private Bytes encode(WatchMessage message) {

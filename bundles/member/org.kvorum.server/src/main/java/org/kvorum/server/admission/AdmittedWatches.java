@@ -160,6 +160,11 @@ record AdmittedWatches(WatchHub hub, Admission admission, Accounts accounts) imp
         }
 
         @Override
+        public boolean hold(long bytes) {
+            return next.hold(bytes);
+        }
+
+        @Override
         public void flush() {
             next.flush();
         }

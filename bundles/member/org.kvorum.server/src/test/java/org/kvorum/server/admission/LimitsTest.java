@@ -193,6 +193,31 @@ final class LimitsTest extends Guarded {
         assertThat(watch(one, "/", answers)).isEqualTo(refusal);
     }
 
+    @Test
+    void aWatcherNeedsTheMemoryOfItsStream() throws Exception {
+        start();
+        var answers = new LinkedBlockingQueue<WatchMessage>();
+        var stream = member.watches().open(new WatchSink() {
+            @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
+            public void send(WatchMessage message) {
+                answers.add(message);
+            }
+
+            @Override
+            public boolean hold(long bytes) {
+                return bytes < 1_000;
+            }
+        });
+
+        assertThat(watch(stream, "/", answers)).isEmpty();
+        assertThat(watch(stream, "/" + "k".repeat(1_000), answers)).contains("not enough memory");
+    }
+
     private String watch(WatchStream stream, String prefix, BlockingQueue<WatchMessage> answers)
             throws InterruptedException {
         stream.create(WatchCreate.of(prefix(prefix), 0, as("alice")));

@@ -14,6 +14,11 @@ public interface LongMessage {
     /** Returns the approximate length of the longest part in bytes. */
     long partBytesMax();
 
+    /** Returns approximately how much memory the message uses until it is released. */
+    default long heldBytes() {
+        return 0;
+    }
+
     /** Returns the parts in their order. Called once, on a thread that may block. */
     Iterator<Bytes> parts();
 
