@@ -320,7 +320,7 @@
                 </copy>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
-                <!-- a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a package to prevent interrupted threads from closing its files. -->
+                <!-- a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go. -->
                 <path id="classes">
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar"/>
@@ -333,7 +333,7 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
-                    <attribute name="Add-Opens" value="java.base/sun.nio.ch"/>
+                    <attribute name="Add-Opens" value="java.base/sun.nio.ch java.base/sun.security.ssl"/>
                     <attribute name="Add-Exports" value="java.base/sun.nio.ch"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>

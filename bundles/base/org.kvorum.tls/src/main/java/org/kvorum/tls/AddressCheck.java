@@ -1,50 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
+import io.netty.util.NetUtil;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Accepts a certificate only from an address that it names: by the IP address, or by a host name whose DNS records lead to the address. A certificate without names is
- * accepted from everywhere.
+ * Accepts a certificate only from an address that it names: by the IP address, by a host name that leads to the address, or by a name of the address. In the
+ * last case, an asterisk stands for any number of labels, as in etcd. A certificate without such names is accepted from everywhere.
  */
 public final class AddressCheck implements CertificateCheck {
+    private final Function<String, List<InetAddress>> addressesOf;
+    private final Function<InetAddress, Stream<String>> namesOf;
+
+    /** Uses the name service of the system. */
+    public AddressCheck() {
+        this(SystemNames::addressesOf, SystemNames::namesOf);
+    }
+
+    AddressCheck(Function<String, List<InetAddress>> addressesOf, Function<InetAddress, Stream<String>> namesOf) {
+        this.addressesOf = addressesOf;
+        this.namesOf = namesOf;
+    }
+
     @Override
     public void check(X509Certificate certificate, String address) throws CertificateException {
-        var addresses = CertificateNames.ipAddresses(certificate);
-        var hosts = CertificateNames.dnsNames(certificate);
-        boolean nameless = addresses.isEmpty() && hosts.isEmpty();
-        if (nameless || CertificateNames.isValidFor(certificate, address) || isOneOf(hosts, certificate, address)) {
+        var names = Certificate.of(certificate).names();
+        boolean nameless = names.addresses().isEmpty() && names.hosts().isEmpty();
+        var remote = NetUtil.createInetAddressFromIpAddressString(address);
+        if (nameless || (remote != null && (names.include(address) || isOneOf(names.hosts(), remote)))) {
             return;
         }
-        throw new CertificateException("tls: \"" + address + "\" does not match any of IPAddresses " + addresses
-                + " or DNSNames " + hosts + " of the certificate");
+        throw new CertificateException("tls: \"" + address + "\" does not match any of IPAddresses "
+                + names.addressTexts() + " or DNSNames " + names.hosts() + " of the certificate");
     }
 
-    private static boolean isOneOf(List<String> hosts, X509Certificate certificate, String address) {
-        if (hosts.isEmpty() || address.isEmpty()) {
-            return false;
+    private boolean isOneOf(List<String> hosts, InetAddress remote) {
+        if (hosts.stream()
+                .anyMatch(host ->
+                        !host.startsWith("*.") && addressesOf.apply(host).contains(remote))) {
+            return true;
         }
-        try {
-            var remote = InetAddress.getByName(address);
-            return CertificateNames.isValidFor(certificate, remote.getCanonicalHostName())
-                    || hosts.stream().anyMatch(host -> hasAddress(host, remote));
-        } catch (UnknownHostException e) {
-            // Not an IP address, so no host name leads to it.
-            return false;
-        }
-    }
-
-    private static boolean hasAddress(String host, InetAddress address) {
-        try {
-            return !host.startsWith("*")
-                    && Arrays.asList(InetAddress.getAllByName(host)).contains(address);
-        } catch (UnknownHostException e) {
-            return false;
-        }
+        return !hosts.isEmpty()
+                && namesOf.apply(remote)
+                        .map(name -> name.endsWith(".") ? name.substring(0, name.length() - 1) : name)
+                        .anyMatch(name -> hosts.stream()
+                                .anyMatch(host ->
+                                        host.startsWith("*.") ? name.endsWith(host.substring(1)) : name.equals(host)));
     }
 }

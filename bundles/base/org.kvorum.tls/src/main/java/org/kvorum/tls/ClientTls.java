@@ -24,8 +24,8 @@ public final class ClientTls implements AutoCloseable {
     public ClientTls(ClientTlsOptions options, InstantSource clock) throws IOException {
         this.options = options;
         try {
-            this.files =
-                    new FileBacked<>(options.files().names(), contents -> Loaded.forClient(options, contents), clock);
+            this.files = new FileBacked<>(
+                    options.files().names(), contents -> Loaded.forClient(options, contents, clock), clock);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -36,9 +36,9 @@ public final class ClientTls implements AutoCloseable {
      *
      * @throws IOException if a file is missing or not valid
      */
-    public static SslContext contextOf(ClientTlsOptions options) throws IOException {
+    public static SslContext contextOf(ClientTlsOptions options, InstantSource clock) throws IOException {
         try {
-            return Loaded.forClient(options, FileContents.read(options.files().names()))
+            return Loaded.forClient(options, FileContents.read(options.files().names()), clock)
                     .context();
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
@@ -48,13 +48,13 @@ public final class ClientTls implements AutoCloseable {
     /**
      * Returns the check of servers for a client that makes its own context. Blocks.
      *
-     * @param authorities the file with the trusted certificates; empty for those of the runtime
+     * @param authorities the file with the trusted certificates; empty for those of the system
      * @throws IOException if the file is missing or not valid
      */
-    public static TrustManager trusting(String authorities) throws IOException {
+    public static TrustManager trusting(String authorities, InstantSource clock) throws IOException {
         var files = new TlsFiles("", "", authorities, "");
         try {
-            return Verification.of(files, FileContents.read(files.names()), CertificateCheck.NONE);
+            return new Verification(files, FileContents.read(files.names()), CertificateCheck.NONE, clock);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }

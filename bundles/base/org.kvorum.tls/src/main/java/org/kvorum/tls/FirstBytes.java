@@ -76,7 +76,19 @@ final class FirstBytes extends ByteToMessageDecoder {
         var remote = ctx.channel().remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
-        var handler = loaded.context().newHandler(ctx.alloc(), remote, -1, tls.workers());
+        var second = loaded.second();
+        var attempts = tls.secondAttempts();
+        var context = second != null && attempts.contains(remote) ? second : loaded.context();
+        var handler = context.newHandler(ctx.alloc(), remote, -1, tls.workers());
+        if (second != null) {
+            handler.handshakeFuture().addListener(handshake -> {
+                if (handshake.isSuccess()) {
+                    attempts.succeeded(remote, handler.engine().getSession());
+                } else {
+                    attempts.failed(remote, handshake.cause());
+                }
+            });
+        }
         // The limit for the whole time is already running.
         handler.setHandshakeTimeoutMillis(0);
         ctx.pipeline().addAfter(ctx.name(), null, TlsFailures.INSTANCE);

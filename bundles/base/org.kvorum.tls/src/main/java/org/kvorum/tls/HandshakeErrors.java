@@ -4,10 +4,7 @@ package org.kvorum.tls;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -18,7 +15,6 @@ final class HandshakeErrors {
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
     private static final Pattern BORING_SSL = Pattern.compile("OPENSSL_internal:(\\w+)");
-    private static final String UNVERIFIED = "tls: failed to verify certificate: x509: ";
 
     /** Alerts whose name in Go is not just the one of the standard. */
     private static final Map<String, String> ALERTS = Map.of(
@@ -33,11 +29,8 @@ final class HandshakeErrors {
     static String text(Throwable failure) {
         Throwable last = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
-                return UNVERIFIED + "certificate has expired or is not yet valid: " + cause.getMessage();
-            }
-            if (cause instanceof CertPathBuilderException) {
-                return UNVERIFIED + "certificate signed by unknown authority";
+            if (cause instanceof Refusal) {
+                return String.valueOf(cause.getMessage());
             }
             last = cause;
         }
@@ -55,8 +48,7 @@ final class HandshakeErrors {
             return "EOF";
         }
         if (message.contains("NO_COMMON_SIGNATURE_ALGORITHMS")) {
-            return "tls: peer doesn't support any of the certificate's signature algorithms; for P-521 and Ed25519 keys,"
-                    + " start with --tls-provider=jdk";
+            return "tls: peer doesn't support any of the certificate's signature algorithms";
         }
         var reason = BORING_SSL.matcher(message);
         if (reason.find()) {

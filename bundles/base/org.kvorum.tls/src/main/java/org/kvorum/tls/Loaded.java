@@ -15,66 +15,57 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The certificate and the context for new connections. They are replaced after a change of the files. A context remembers sessions, so a session that was verified with old files cannot be resumed with new ones.
  *
  * @param context makes the handlers of connections
- * @param end when the certificate of this side ends
+ * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves all
+ * @param end when the certificate of a server ends
  */
-record Loaded(SslContext context, Instant end) {
+record Loaded(SslContext context, @Nullable SslContext second, Instant end) {
     private static final long SESSION_SECONDS = 3600;
 
-    static Loaded forServer(ServerTlsOptions options, FileContents contents)
+    static Loaded forServer(ServerTlsOptions options, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
         var identity = Identity.of(options.files(), contents);
-        var builder = SslContextBuilder.forServer(new OneKey(identity)).sslProvider(SslProvider.JDK);
-        if (options.requiresClientCertificates()) {
-            builder.clientAuth(ClientAuth.REQUIRE)
-                    .trustManager(Verification.of(options.files(), contents, options.check()));
-        } else {
-            builder.trustManager(new NobodyTrusted());
-        }
-        if (options.boringSsl() && OpenSsl.isAvailable()) {
-            builder.sslProvider(SslProvider.OPENSSL);
-        }
-        return of(builder, options.protocols(), options.applicationProtocols(), identity);
-    }
-
-    static Loaded forClient(ClientTlsOptions options, FileContents contents)
-            throws IOException, GeneralSecurityException {
-        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
-        if (options.acceptsAll()) {
-            builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
-        } else {
-            builder.trustManager(Verification.of(options.files(), contents, options.check()));
-        }
-        if (options.files().isAnonymous()) {
-            return new Loaded(
-                    finish(builder, options.protocols(), options.applicationProtocols())
-                            .build(),
-                    Instant.MAX);
-        }
-        var identity = Identity.of(options.files(), contents);
-        builder.keyManager(new OneKey(identity));
-        return of(builder, options.protocols(), options.applicationProtocols(), identity);
-    }
-
-    private static Loaded of(
-            SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols, Identity identity)
-            throws IOException {
+        boolean verifies = options.requiresClientCertificates();
+        var builder = SslContextBuilder.forServer(new OneKey(identity))
+                .clientAuth(verifies ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .trustManager(verifies ? new Verification.OfClients(options, contents, clock) : new NobodyTrusted());
+        finish(builder, options.protocols(), options.applicationProtocols());
+        boolean wanted =
+                options.provider() == TlsProvider.BORINGSSL || (options.provider() == TlsProvider.AUTO && !verifies);
+        boolean boringSsl = wanted && identity.suitsBoringSsl() && OpenSsl.isAvailable();
         return new Loaded(
-                finish(builder, protocols, applicationProtocols).build(),
+                builder.sslProvider(boringSsl ? SslProvider.OPENSSL : SslProvider.JDK)
+                        .build(),
+                boringSsl && verifies ? builder.sslProvider(SslProvider.JDK).build() : null,
                 identity.chain().get(0).getNotAfter().toInstant());
     }
 
-    private static SslContextBuilder finish(
-            SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols) {
-        builder.protocols(protocols.versions()).sessionTimeout(SESSION_SECONDS);
-        if (!protocols.suites().isEmpty()) {
-            builder.ciphers(protocols.suites(), SupportedCipherSuiteFilter.INSTANCE);
+    static Loaded forClient(ClientTlsOptions options, FileContents contents, InstantSource clock)
+            throws IOException, GeneralSecurityException {
+        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+        if (options.acceptsAll()) {
+            CertificateReading.install();
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
+        } else {
+            builder.trustManager(new Verification(options.files(), contents, options.check(), clock));
         }
+        if (!options.files().isAnonymous()) {
+            builder.keyManager(new OneKey(Identity.of(options.files(), contents)));
+        }
+        finish(builder, options.protocols(), options.applicationProtocols());
+        return new Loaded(builder.build(), null, Instant.MAX);
+    }
+
+    private static void finish(SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols) {
+        builder.protocols(protocols.versions()).sessionTimeout(SESSION_SECONDS);
+        builder.ciphers(protocols.suites(), SupportedCipherSuiteFilter.INSTANCE);
         if (!applicationProtocols.isEmpty()) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(
                     Protocol.ALPN,
@@ -82,6 +73,5 @@ record Loaded(SslContext context, Instant end) {
                     SelectedListenerFailureBehavior.ACCEPT,
                     applicationProtocols));
         }
-        return builder;
     }
 }

@@ -1,46 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import java.io.ByteArrayInputStream;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
+import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
-/** Reads PEM files. Blocks of another kind are ignored, so that one file can contain a certificate and its key. */
+/**
+ * Reads PEM files, and accepts the same ones as etcd. Text around the blocks and malformed blocks are ignored. All methods report bad input by a {@link
+ * GeneralSecurityException}, and need time in proportion to its length.
+ */
 public final class Pem {
-    private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
-    private static final List<String> KEY_KINDS = List.of("RSA", "EC", "EdDSA");
+    private static final String BEGIN = "-----BEGIN ";
+    private static final String END = "-----END ";
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*+={0,2}");
+    private static final Pattern BLANKS = Pattern.compile("[ \t\r]");
 
     private Pem() {}
 
-    private record Block(String label, String base64) {
-        byte[] content() {
-            return Base64.getMimeDecoder().decode(base64);
-        }
-    }
-
-    /** Reads certificates, at least one. */
+    /** Reads a certificate and those that follow it. Blocks of another kind are ignored, so that one file can also contain the key. */
     public static List<X509Certificate> certificates(byte[] pem) throws GeneralSecurityException {
-        var factory = CertificateFactory.getInstance("X.509");
         var found = new ArrayList<X509Certificate>();
         for (var block : blocks(pem)) {
-            if (block.label().equals("CERTIFICATE")
-                    && factory.generateCertificate(new ByteArrayInputStream(block.content()))
-                            instanceof X509Certificate certificate) {
-                found.add(certificate);
+            if (block.getType().equals("CERTIFICATE")) {
+                // The other side judges the intermediate ones.
+                found.add(
+                        found.isEmpty()
+                                ? Certificate.parse(block.getContent()).forRuntime()
+                                : CertificateReading.read(block.getContent()));
             }
         }
         if (found.isEmpty()) {
@@ -49,66 +47,101 @@ public final class Pem {
         return List.copyOf(found);
     }
 
+    /** Reads trusted certificates, perhaps none. Every block must be one, whatever its label says. */
+    static List<Certificate> authorities(byte[] pem) throws GeneralSecurityException {
+        var found = new ArrayList<Certificate>();
+        for (var block : blocks(pem)) {
+            try {
+                found.add(Certificate.parse(block.getContent()));
+            } catch (CertificateException e) {
+                throw new CertificateException(
+                        "block " + (found.size() + 1) + " (" + block.getType() + "): " + e.getMessage(), e);
+            }
+        }
+        return found;
+    }
+
     /** Reads a public key, or the one of a certificate. */
     public static PublicKey publicKey(byte[] pem) throws GeneralSecurityException {
         for (var block : blocks(pem)) {
-            if (block.label().equals("PUBLIC KEY")) {
-                return parse(
-                        kind -> KeyFactory.getInstance(kind).generatePublic(new X509EncodedKeySpec(block.content())));
+            if (block.getType().endsWith("PUBLIC KEY")) {
+                return Der.read("tls: failed to parse public key", () -> Keys.publicKeyOfFile(block.getContent()));
             }
         }
         return certificates(pem).get(0).getPublicKey();
     }
 
-    /** Reads a private key: PKCS #8, PKCS #1 or SEC 1, without a password. */
+    /** Reads the first private key: RSA, ECDSA or Ed25519, as PKCS #8, PKCS #1 or SEC 1, without a password. The content shows the format, not the label. */
     public static PrivateKey key(byte[] pem) throws GeneralSecurityException {
+        return secret(pem).key();
+    }
+
+    /** Reads a private key as {@link #key} does, and computes its public key. */
+    public static KeyPair keyPair(byte[] pem) throws GeneralSecurityException {
+        var secret = secret(pem);
+        return new KeyPair(Der.read("tls: failed to compute the public key", secret.publicKey()), secret.key());
+    }
+
+    private static Keys.Secret secret(byte[] pem) throws GeneralSecurityException {
         for (var block : blocks(pem)) {
-            if (block.label().endsWith("PRIVATE KEY")) {
-                var pkcs8 = new PKCS8EncodedKeySpec(
-                        switch (block.label()) {
-                            case "PRIVATE KEY" -> block.content();
-                            case "RSA PRIVATE KEY" -> Pkcs8.ofRsa(block.content());
-                            case "EC PRIVATE KEY" -> Pkcs8.ofEc(block.content());
-                            default -> throw new InvalidKeySpecException("tls: " + block.label() + " is not supported");
-                        });
-                return parse(kind -> KeyFactory.getInstance(kind).generatePrivate(pkcs8));
+            if ((" " + block.getType()).endsWith(" PRIVATE KEY")) {
+                boolean encrypted = block.getType().startsWith("ENCRYPTED")
+                        || !block.getHeaders().isEmpty();
+                return Der.read(
+                        "tls: failed to parse private key" + (encrypted ? " (remove its password)" : ""),
+                        () -> Keys.secret(block.getContent()));
             }
         }
         throw new InvalidKeySpecException("tls: failed to find any PEM data in key input");
     }
 
-    /** Reads revocation lists in PEM format, or one in DER format. */
-    static List<X509CRL> revocations(byte[] file) throws GeneralSecurityException {
-        return CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(file)).stream()
-                .map(X509CRL.class::cast)
-                .toList();
-    }
-
-    @FunctionalInterface
-    private interface Parser<K> {
-        K parse(String kind) throws GeneralSecurityException;
-    }
-
-    private static <K> K parse(Parser<K> parser) throws GeneralSecurityException {
-        for (var kind : KEY_KINDS) {
-            try {
-                return parser.parse(kind);
-            } catch (InvalidKeySpecException e) {
-                // A key of another kind.
+    /** Returns the blocks that Go finds. The library would also accept others, such as those with text after a boundary or without padding. */
+    static List<PemObject> blocks(byte[] pem) throws CertificateException {
+        var lines = List.of(new String(pem, StandardCharsets.ISO_8859_1).split("\n", -1));
+        var wellFormed = new StringBuilder();
+        int begin = -1;
+        for (int i = 0; i < lines.size(); i++) {
+            var line = lines.get(i);
+            if (line.startsWith(END)) {
+                if (begin >= 0 && isWellFormed(lines.subList(begin, i + 1))) {
+                    lines.subList(begin, i + 1).forEach(part -> wellFormed
+                            .append(part.replace("\r", "").strip())
+                            .append('\n'));
+                }
+                begin = -1;
+            } else if (line.contains(BEGIN)) {
+                begin = line.lastIndexOf(BEGIN) == 0 ? i : -1;
             }
         }
-        throw new InvalidKeySpecException("tls: failed to parse the key");
+        return Der.read("malformed PEM data", () -> {
+            var blocks = new ArrayList<PemObject>();
+            try (var reader = new PemReader(new StringReader(wellFormed.toString()))) {
+                for (var block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                    blocks.add(block);
+                }
+            }
+            return blocks;
+        });
     }
 
-    private static List<Block> blocks(byte[] pem) throws CertificateException {
-        var blocks = new ArrayList<Block>();
-        var found = BLOCK.matcher(new String(pem, StandardCharsets.ISO_8859_1));
-        while (found.find()) {
-            if (found.group(2).contains(":")) {
-                throw new CertificateException("tls: a " + found.group(1) + " with headers is not supported");
-            }
-            blocks.add(new Block(found.group(1), found.group(2)));
+    private static boolean isWellFormed(List<String> lines) {
+        var label = boundary(lines.get(0), BEGIN);
+        if (!label.endsWith("-----") || !label.equals(boundary(lines.get(lines.size() - 1), END))) {
+            return false;
         }
-        return blocks;
+        var content = lines.subList(1, lines.size() - 1).stream()
+                .dropWhile(header -> header.contains(":"))
+                .collect(Collectors.joining());
+        content = BLANKS.matcher(content).replaceAll("");
+        return content.length() % 4 == 0 && BASE64.matcher(content).matches();
+    }
+
+    /** Returns the rest of a boundary line without the blanks at its end. */
+    private static String boundary(String line, String start) {
+        int end = line.endsWith("\r") ? line.length() - 1 : line.length();
+        while (end > start.length() && (line.charAt(end - 1) == ' ' || line.charAt(end - 1) == '\t')) {
+            end--;
+        }
+        return line.substring(start.length(), end);
     }
 }

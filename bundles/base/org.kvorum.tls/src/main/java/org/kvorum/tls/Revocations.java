@@ -1,53 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
-import java.security.cert.X509Certificate;
-import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Refuses revoked certificates. A list also counts after it has expired: otherwise, revoked certificates would be accepted again if nobody renews the list.
- *
- * @param lists the revocation lists
- * @param authorities certificates that may be part of a chain without being sent
+ * Refuses revoked certificates. As in etcd, only the serial number counts, not the issuer. A list also counts after it has expired: otherwise, revoked
+ * certificates would be accepted again if nobody renews the list.
  */
-record Revocations(List<X509CRL> lists, List<X509Certificate> authorities) {
-    /** Checks the certificates that the other side has sent, and those of their issuers. */
-    void check(X509Certificate[] sent) throws CertificateException {
+record Revocations(Set<BigInteger> serials) {
+    /** Reads revocation lists in PEM format, or one in DER format. */
+    static Revocations of(String name, FileContents contents) throws IOException, GeneralSecurityException {
+        if (name.isEmpty()) {
+            return new Revocations(Set.of());
+        }
+        var lists = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(contents.of(name)));
         if (lists.isEmpty()) {
-            return;
+            throw new CRLException("no revocation list in " + name);
         }
-        var seen = new HashSet<X509Certificate>();
-        var open = new ArrayDeque<>(List.of(sent));
-        while (!open.isEmpty()) {
-            var certificate = open.remove();
-            if (!seen.add(certificate)) {
-                continue;
-            }
-            if (lists.stream().anyMatch(list -> list.getRevokedCertificate(certificate) != null)) {
-                throw new CertificateException("transport: certificate serial "
-                        + certificate.getSerialNumber().toString(16) + " revoked");
-            }
-            authorities.stream()
-                    .filter(authority -> hasIssued(authority, certificate))
-                    .forEach(open::add);
-        }
+        return new Revocations(lists.stream()
+                .flatMap(list -> Stream.ofNullable(((X509CRL) list).getRevokedCertificates()))
+                .flatMap(Set::stream)
+                .map(entry -> entry.getSerialNumber().abs())
+                .collect(Collectors.toSet()));
     }
 
-    private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
-        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            // Another authority with the same name.
-            return false;
+    /** Checks the certificates that the other side has sent. */
+    void check(List<Certificate> sent) throws CertificateException {
+        for (var certificate : sent) {
+            if (serials.contains(certificate.serial())) {
+                throw new CertificateException(
+                        "transport: certificate serial " + certificate.serial().toString(16) + " revoked");
+            }
         }
     }
 }

@@ -23,6 +23,7 @@ public final class ServerTls implements AutoCloseable {
     private final InstantSource clock;
     private final FileBacked<Loaded> files;
     private final ExecutorService workers = Workers.start();
+    private final SecondAttempts secondAttempts = new SecondAttempts();
     private volatile Instant end;
     private Instant nextWarning = Instant.MIN;
 
@@ -36,8 +37,8 @@ public final class ServerTls implements AutoCloseable {
         this.endpoint = endpoint;
         this.clock = clock;
         try {
-            this.files =
-                    new FileBacked<>(options.files().names(), contents -> Loaded.forServer(options, contents), clock);
+            this.files = new FileBacked<>(
+                    options.files().names(), contents -> Loaded.forServer(options, contents, clock), clock);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -82,6 +83,10 @@ public final class ServerTls implements AutoCloseable {
 
     ExecutorService workers() {
         return workers;
+    }
+
+    SecondAttempts secondAttempts() {
+        return secondAttempts;
     }
 
     String endpoint() {

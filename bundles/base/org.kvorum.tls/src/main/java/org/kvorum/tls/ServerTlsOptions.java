@@ -11,8 +11,7 @@ import java.util.List;
  * @param check checks the certificates of clients further, for example {@link AllowedNames}
  * @param protocols the versions and cipher suites
  * @param applicationProtocols the protocols for ALPN, the preferred one first; empty for none
- * @param boringSsl whether to use BoringSSL if its bundle is installed. It needs half of the processor time of the JDK, but refuses clients whose certificates have P-521 or
- *     Ed25519 keys
+ * @param provider selects the implementation
  */
 public record ServerTlsOptions(
         TlsFiles files,
@@ -20,7 +19,7 @@ public record ServerTlsOptions(
         CertificateCheck check,
         TlsProtocols protocols,
         List<String> applicationProtocols,
-        boolean boringSsl) {
+        TlsProvider provider) {
     /** Copies the list. */
     public ServerTlsOptions {
         applicationProtocols = List.copyOf(applicationProtocols);

@@ -1,130 +1,195 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Verifies the certificates of the other side: first as the runtime does, then against the revocation lists, and then by the configured check. */
-final class Verification extends X509ExtendedTrustManager {
-    private final X509ExtendedTrustManager standard;
+/** Verifies the certificates of the other side: by the rules of Go, then against the revocation lists, and then by the configured check. The JDK's rules do not apply. */
+sealed class Verification extends X509ExtendedTrustManager {
+    private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
+
+    /** The authorities of the configured file, if there is one. */
+    private final @Nullable Authorities configured;
+
+    private final X509Certificate[] announced;
     private final Revocations revocations;
     private final CertificateCheck check;
+    private final InstantSource clock;
+    private @Nullable Authorities ofSystem;
 
-    private Verification(X509ExtendedTrustManager standard, Revocations revocations, CertificateCheck check) {
-        this.standard = standard;
-        this.revocations = revocations;
+    Verification(TlsFiles files, FileContents contents, CertificateCheck check, InstantSource clock)
+            throws IOException, GeneralSecurityException {
+        this.configured = files.authorities().isEmpty() ? null : read(files.authorities(), contents);
+        this.announced = configured == null ? new X509Certificate[0] : configured.forRuntime();
+        this.revocations = Revocations.of(files.revocations(), contents);
         this.check = check;
+        this.clock = clock;
+        CertificateReading.install();
     }
 
-    static Verification of(TlsFiles files, FileContents contents, CertificateCheck check)
-            throws IOException, GeneralSecurityException {
-        List<X509Certificate> authorities =
-                files.authorities().isEmpty() ? List.of() : Pem.certificates(contents.of(files.authorities()));
-        var lists = Pem.revocations(contents.of(files.revocations()));
-        if (lists.isEmpty() && !files.revocations().isEmpty()) {
-            throw new CRLException("no revocation list in " + files.revocations());
+    private static Authorities read(String name, FileContents contents) throws IOException {
+        try {
+            var certificates = Pem.authorities(contents.of(name));
+            if (certificates.isEmpty()) {
+                LOG.atWarn()
+                        .addKeyValue("file", name)
+                        .log("the file of trusted authorities has no certificate in PEM format, so nobody is trusted");
+            }
+            return new Authorities(certificates);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(name + ": " + e.getMessage(), e);
         }
-        return new Verification(standard(authorities), new Revocations(lists, authorities), check);
     }
 
-    private static X509ExtendedTrustManager standard(List<X509Certificate> authorities)
-            throws IOException, GeneralSecurityException {
-        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(store(authorities));
-        return Arrays.stream(factory.getTrustManagers())
-                .filter(X509ExtendedTrustManager.class::isInstance)
-                .map(X509ExtendedTrustManager.class::cast)
-                .findFirst()
-                .orElseThrow(() -> new GeneralSecurityException("the runtime cannot verify X.509 certificates"));
-    }
-
-    /** Returns null for the authorities of the runtime. */
-    private static @Nullable KeyStore store(List<X509Certificate> authorities)
-            throws IOException, GeneralSecurityException {
-        if (authorities.isEmpty()) {
-            return null;
+    private synchronized Authorities trusted() throws CertificateException {
+        if (configured != null) {
+            return configured;
         }
-        var store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (int i = 0; i < authorities.size(); i++) {
-            store.setCertificateEntry(String.valueOf(i), authorities.get(i));
+        if (ofSystem == null) {
+            ofSystem =
+                    Der.read("cannot read the authorities of the system", () -> Authorities.ofSystem(System.getenv()));
         }
-        return store;
+        return ofSystem;
     }
 
-    /** Checks the name of a server as Go does. The runtime refuses every name with an underscore, and accepts the common name. */
-    private static void checkName(X509Certificate certificate, @Nullable String asked) throws CertificateException {
+    /**
+     * Verifies what the other side has sent.
+     *
+     * @param host the address of a client, or the name for which a server must be valid
+     */
+    private void verify(X509Certificate[] chain, String purpose, String host) throws Refusal {
+        boolean server = purpose.equals(ChainSearch.SERVER);
+        try {
+            var sent = parse(chain);
+            ChainSearch.verify(sent, trusted(), purpose, clock.instant());
+            if (server) {
+                checkName(sent.get(0).names(), host);
+            }
+            if (!Keys.suitsTls(sent.get(0).key())) {
+                throw new CertificateException("tls: the certificate has " + Identity.UNSUITABLE_KEY);
+            }
+            revocations.check(sent);
+            check.check(sent.get(0).forRuntime(), host);
+        } catch (CertificateException e) {
+            // Go tells only clients more about the reason.
+            throw e instanceof Refusal refusal && (!server || refusal.alert() == Refusal.Alert.DECODE_ERROR)
+                    ? refusal
+                    : new Refusal(Refusal.Alert.BAD_CERTIFICATE, e.getMessage());
+        }
+    }
+
+    private static List<Certificate> parse(X509Certificate[] chain) throws CertificateException {
+        var sent = new ArrayList<Certificate>();
+        for (var certificate : chain) {
+            try {
+                sent.add(Certificate.of(certificate));
+            } catch (CertificateException e) {
+                throw new Refusal(Refusal.Alert.DECODE_ERROR, "tls: failed to parse certificate: " + e.getMessage());
+            }
+        }
+        if (sent.stream().anyMatch(certificate -> Keys.isTooLong(certificate.key()))) {
+            throw new CertificateException("tls: a certificate has an RSA key of more than 8192 bits");
+        }
+        return sent;
+    }
+
+    private static void checkName(AlternativeNames names, String asked) throws Refusal {
         // gRPC leaves the port on a host with an underscore.
-        var host = asked == null ? "" : asked.replaceFirst("^([^:]+):\\d+$", "$1");
-        if (!CertificateNames.isValidFor(certificate, host)) {
-            var names = new ArrayList<>(CertificateNames.dnsNames(certificate));
-            names.addAll(CertificateNames.ipAddresses(certificate));
-            throw new CertificateException("tls: failed to verify certificate: x509: certificate is "
-                    + (names.isEmpty()
-                            ? "not valid for any names, but wanted to match "
-                            : "valid for " + String.join(", ", names) + ", not ")
-                    + host);
+        var host = asked.replaceFirst("^([^:]+):\\d+$", "$1");
+        if (!names.include(host)) {
+            var all = new ArrayList<>(names.hosts());
+            all.addAll(names.addressTexts());
+            throw Refusal.unverified(
+                    Refusal.Alert.BAD_CERTIFICATE,
+                    "certificate is "
+                            + (all.isEmpty()
+                                    ? "not valid for any names, but wanted to match "
+                                    : "valid for " + String.join(", ", all) + ", not ")
+                            + host);
         }
     }
 
-    private void checkFurther(X509Certificate[] chain, @Nullable String address) throws CertificateException {
-        revocations.check(chain);
-        check.check(chain[0], address == null ? "" : address);
+    private void verify(X509Certificate[] chain, String purpose, SSLEngine engine) throws CertificateException {
+        try {
+            verify(chain, purpose, Objects.requireNonNullElse(engine.getPeerHost(), ""));
+        } catch (Refusal refusal) {
+            throw refusal.announce(engine);
+        }
+        // A resumed session would skip these checks, although the time or the address may be another one.
+        var session = engine.getHandshakeSession();
+        if (session != null) {
+            session.invalidate();
+        }
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
-        standard.checkClientTrusted(chain, kind, engine);
-        checkFurther(chain, engine.getPeerHost());
+        verify(chain, ChainSearch.CLIENT, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine) throws CertificateException {
-        standard.checkServerTrusted(chain, kind);
-        checkName(chain[0], engine.getPeerHost());
-        checkFurther(chain, engine.getPeerHost());
+        verify(chain, ChainSearch.SERVER, engine);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
-        standard.checkClientTrusted(chain, kind, socket);
-        checkFurther(chain, socket.getInetAddress().getHostAddress());
+        verify(chain, ChainSearch.CLIENT, socket.getInetAddress().getHostAddress());
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
-        standard.checkServerTrusted(chain, kind);
-        checkName(chain[0], ((SSLSocket) socket).getHandshakeSession().getPeerHost());
-        checkFurther(chain, socket.getInetAddress().getHostAddress());
+        var host = ((SSLSocket) socket).getHandshakeSession().getPeerHost();
+        verify(chain, ChainSearch.SERVER, Objects.requireNonNullElse(host, ""));
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-        standard.checkClientTrusted(chain, kind);
-        checkFurther(chain, "");
+        throw new CertificateException("the address of the client is unknown");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-        standard.checkServerTrusted(chain, kind);
-        checkFurther(chain, "");
+        throw new CertificateException("the name of the server is unknown");
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return standard.getAcceptedIssuers();
+        return announced.clone();
+    }
+
+    /**
+     * Also verifies resumed sessions, because BoringSSL resumes them although they are invalidated. That runs on the event loop; the checks of the client port do
+     * not block. Netty allows this interface only without sockets, which clients use.
+     */
+    static final class OfClients extends Verification implements ResumableX509ExtendedTrustManager {
+        OfClients(ServerTlsOptions options, FileContents contents, InstantSource clock)
+                throws IOException, GeneralSecurityException {
+            super(options.files(), contents, options.check(), clock);
+        }
+
+        @Override
+        public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+            super.verify(chain, ChainSearch.CLIENT, Objects.requireNonNullElse(engine.getPeerHost(), ""));
+        }
+
+        @Override
+        public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+            throw new CertificateException("this side is the server");
+        }
     }
 }

@@ -43,7 +43,8 @@ final class CertificateNamesTest {
                 .isEqualTo(clock.instant().plus(730, ChronoUnit.DAYS));
         assertThat(CertificateNames.isValidFor(certificate, "localhost")).isTrue();
         assertThat(CertificateNames.isValidFor(certificate, "127.0.0.1")).isTrue();
-        var options = new ServerTlsOptions(made, false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of(), false);
+        var options = new ServerTlsOptions(
+                made, false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of(), TlsProvider.AUTO);
         try (var echo = new EchoServer(options)) {
             assertThat(echo.ask(new ClientTlsOptions(
                             new TlsFiles("", "", made.certificate(), ""),

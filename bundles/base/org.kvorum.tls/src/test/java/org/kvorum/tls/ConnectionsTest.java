@@ -15,18 +15,21 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.tls.TestCertificates.Issued;
 
 @ParameterizedClass
-@ValueSource(booleans = {false, true})
+@EnumSource(names = {"JDK", "BORINGSSL"})
 final class ConnectionsTest {
     private final Instant past = Instant.now().minus(Duration.ofHours(1));
 
@@ -34,7 +37,7 @@ final class ConnectionsTest {
     private Path directory;
 
     @Parameter
-    private boolean boringSsl;
+    private TlsProvider provider;
 
     private TestCertificates authority;
     private Issued server;
@@ -51,7 +54,7 @@ final class ConnectionsTest {
     }
 
     private ServerTlsOptions serving(TlsFiles files, CertificateCheck check) {
-        return new ServerTlsOptions(files, false, check, TlsProtocols.DEFAULT, List.of(), boringSsl);
+        return new ServerTlsOptions(files, false, check, TlsProtocols.DEFAULT, List.of(), provider);
     }
 
     private ServerTlsOptions open() {
@@ -92,7 +95,7 @@ final class ConnectionsTest {
         var foreign = TestCertificates.authority(Files.createDirectory(directory.resolve("other")), "ca")
                 .issue("alice");
         try (var echo = new EchoServer(
-                new ServerTlsOptions(files, false, CertificateCheck.NONE, protocols, List.of(), boringSsl))) {
+                new ServerTlsOptions(files, false, CertificateCheck.NONE, protocols, List.of(), provider))) {
             assertThat(echo.ask(as(authority.issue("alice")))).isEqualTo("hello alice");
             assertThatThrownBy(() -> echo.ask(anonymous())).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> echo.ask(as(foreign))).isInstanceOf(IOException.class);
@@ -120,12 +123,44 @@ final class ConnectionsTest {
     void refusesCertificatesOfARevokedIntermediateAuthority() throws Exception {
         var intermediate = authority.intermediate("office");
         var alice = intermediate.issue("alice");
-        // The same serial number as the intermediate authority's, but of another issuer.
-        var bob = authority.intermediate("home").issue("bob");
+        var home = authority.intermediate("home");
+        // It has the serial number of the revoked authority. As in etcd, the other issuer does not help.
+        var carol = Stream.generate(() -> home.issue("carol"))
+                .filter(issued -> issued.certificate()
+                        .getSerialNumber()
+                        .equals(intermediate.self().certificate().getSerialNumber()))
+                .findFirst()
+                .orElseThrow();
+        var bob = home.issue("bob");
         var list = authority.revoke("crl.pem", past, intermediate.self().certificate());
         try (var echo = new EchoServer(verifying(list.toString()))) {
             assertThatThrownBy(() -> echo.ask(as(alice))).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> echo.ask(as(carol))).isInstanceOf(IOException.class);
             assertThat(echo.ask(as(bob))).isEqualTo("hello bob");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+    void verifiesEveryConnectionAlthoughTheClientWantsToResume(String version) throws Exception {
+        var checks = new AtomicInteger();
+        var protocols = new TlsProtocols(List.of(), version, version);
+        var options = new ServerTlsOptions(
+                files(server, authority.file(), ""),
+                false,
+                (certificate, address) -> checks.incrementAndGet(),
+                protocols,
+                List.of(),
+                provider);
+        var alice = files(authority.issue("alice"), authority.file(), "");
+        // It keeps its sessions, because it verifies nothing.
+        var resuming = new ClientTlsOptions(alice, "", true, CertificateCheck.NONE, protocols, List.of());
+        try (var echo = new EchoServer(options);
+                var client = new ClientTls(resuming, InstantSource.system())) {
+            for (int i = 1; i <= 3; i++) {
+                assertThat(echo.ask(client)).isEqualTo("hello alice");
+                assertThat(checks).as(provider.name()).hasValue(i);
+            }
         }
     }
 
@@ -288,7 +323,7 @@ final class ConnectionsTest {
         assertThat(suites.suites())
                 .contains("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
         var options =
-                new ServerTlsOptions(open().files(), false, CertificateCheck.NONE, suites, List.of("h2"), boringSsl);
+                new ServerTlsOptions(open().files(), false, CertificateCheck.NONE, suites, List.of("h2"), provider);
         try (var echo = new EchoServer(options)) {
             assertThat(echo.ask(anonymous())).isEqualTo("hello nobody");
         }

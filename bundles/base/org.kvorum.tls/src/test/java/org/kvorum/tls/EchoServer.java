@@ -12,6 +12,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -31,6 +33,7 @@ import java.util.function.Supplier;
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, which the caller notices
 final class EchoServer implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
     private final ServerTls tls;
     private final Channel listener;
 
@@ -47,6 +50,17 @@ final class EchoServer implements AutoCloseable {
 
     ServerTls tls() {
         return tls;
+    }
+
+    /** Returns whether the next client gets the JDK. Waits until the server has seen the end of all connections. */
+    boolean hasNotedFailure() throws Exception {
+        connections.newCloseFuture().await();
+        return loop.submit(() -> tls.secondAttempts().contains("127.0.0.1")).get();
+    }
+
+    void forgetFailures() throws Exception {
+        connections.newCloseFuture().await();
+        loop.submit(() -> tls.secondAttempts().forget("127.0.0.1")).get();
     }
 
     InetSocketAddress address() {
@@ -81,11 +95,11 @@ final class EchoServer implements AutoCloseable {
         }
     }
 
-    private static ChannelInitializer<Channel> pipeline(
-            Supplier<ChannelHandler> tls, Supplier<ChannelHandler> handler) {
+    private ChannelInitializer<Channel> pipeline(Supplier<ChannelHandler> tls, Supplier<ChannelHandler> handler) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
+                connections.add(channel);
                 channel.pipeline().addLast(tls.get(), handler.get());
             }
         };

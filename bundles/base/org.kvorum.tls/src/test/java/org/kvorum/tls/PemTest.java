@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.tls.TestCertificates.pem;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.interfaces.ECPrivateKey;
+import java.util.HexFormat;
+import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECNamedCurves;
 import org.junit.jupiter.api.Test;
@@ -57,10 +61,31 @@ final class PemTest {
     void refusesWhatIsNoKey() {
         assertThatThrownBy(() -> key("")).hasMessage("tls: failed to find any PEM data in key input");
         assertThatThrownBy(() -> key(pem("PRIVATE KEY", new byte[] {1, 2, 3})))
-                .hasMessage("tls: failed to parse the key");
+                .hasMessageStartingWith("tls: failed to parse private key");
         assertThatThrownBy(() -> key(pem("EC PRIVATE KEY", new byte[] {0x30, 3, 2, 1, 1})))
-                .hasMessageEndingWith("names no elliptic curve");
+                .hasMessageStartingWith("tls: failed to parse private key");
         assertThatThrownBy(() -> key(pem("ENCRYPTED PRIVATE KEY", new byte[] {1})))
-                .hasMessage("tls: ENCRYPTED PRIVATE KEY is not supported");
+                .hasMessageContaining("remove its password");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RSA,1024", "EC,256", "EC,384", "EC,521", "Ed25519,255"})
+    void computesPublicKeys(String kind, int bits) throws Exception {
+        var generator = KeyPairGenerator.getInstance(kind);
+        generator.initialize(bits);
+        var pair = generator.generateKeyPair();
+        var file = pem("PRIVATE KEY", pair.getPrivate().getEncoded()).getBytes(StandardCharsets.US_ASCII);
+        assertThat(Pem.keyPair(file).getPublic()).isEqualTo(pair.getPublic());
+    }
+
+    @Test
+    void refusesDeepNestingWithoutOverflowingTheStack() {
+        var nested = ByteBuffer.allocate(60_000);
+        while (nested.hasRemaining()) {
+            nested.putShort((short) 0x3082).putShort((short) (nested.remaining() - 2));
+        }
+        for (var der : List.of(nested.array(), HexFormat.of().parseHex("3080".repeat(30_000)))) {
+            assertThatThrownBy(() -> Certificate.parse(der)).isInstanceOf(CertificateException.class);
+        }
     }
 }

@@ -149,7 +149,8 @@ public final class TestCertificates {
             var builder = new JcaX509v3CertificateBuilder(
                             new X500Principal("CN=" + issuer),
                             BigInteger.valueOf(serial),
-                            Date.from(end.minus(DAY.multipliedBy(2))),
+                            // so that it is also valid by the fixed clocks of tests
+                            Date.from(Instant.EPOCH),
                             Date.from(end),
                             new X500Principal("CN=" + name),
                             pair.getPublic())

@@ -14,6 +14,7 @@ import org.kvorum.tls.ServerTls;
 import org.kvorum.tls.ServerTlsOptions;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
+import org.kvorum.tls.TlsProvider;
 
 /**
  * The settings of TLS for clients.
@@ -22,7 +23,7 @@ import org.kvorum.tls.TlsProtocols;
  * @param clientCertificates whether clients need certificates, whose common names are users
  * @param allowedHosts the host names of which a client's certificate must have one; empty for all
  * @param protocols the versions and cipher suites
- * @param boringSsl whether to use BoringSSL if it is installed
+ * @param provider selects the implementation of TLS
  * @param selfSigned where the member keeps a certificate that it creates itself
  * @param selfSignedYears how long that certificate is valid; 0 if the member must not create one
  */
@@ -31,7 +32,7 @@ record ClientSecurity(
         boolean clientCertificates,
         List<String> allowedHosts,
         TlsProtocols protocols,
-        boolean boringSsl,
+        TlsProvider provider,
         Path selfSigned,
         long selfSignedYears) {
     /** The preferred protocol comes first. Proxies offer both, and can forward gRPC only over HTTP/2. */
@@ -50,18 +51,19 @@ record ClientSecurity(
                         settings.get(Setting.CIPHER_SUITES),
                         settings.get(Setting.TLS_MIN_VERSION),
                         settings.get(Setting.TLS_MAX_VERSION)),
-                isBoringSsl(settings.get(Setting.TLS_PROVIDER)),
+                provider(settings.get(Setting.TLS_PROVIDER)),
                 settings.dataDirectory().resolve("fixtures/client"),
                 settings.get(Setting.AUTO_TLS) ? settings.get(Setting.SELF_SIGNED_CERT_VALIDITY) : 0);
     }
 
-    private static boolean isBoringSsl(String provider) {
+    private static TlsProvider provider(String provider) {
         return switch (provider) {
-            case "boringssl" -> true;
-            case "jdk" -> false;
+            case "auto" -> TlsProvider.AUTO;
+            case "boringssl" -> TlsProvider.BORINGSSL;
+            case "jdk" -> TlsProvider.JDK;
             default ->
                 throw new IllegalArgumentException(
-                        "--tls-provider must be boringssl or jdk, but is \"" + provider + "\"");
+                        "--tls-provider must be auto, boringssl or jdk, but is \"" + provider + "\"");
         };
     }
 
@@ -84,7 +86,7 @@ record ClientSecurity(
                         new AllowedNames(List.of(), allowedHosts),
                         protocols,
                         APPLICATION_PROTOCOLS,
-                        boringSsl),
+                        provider),
                 "client",
                 clock);
     }

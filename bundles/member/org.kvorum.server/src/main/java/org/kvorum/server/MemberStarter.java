@@ -36,7 +36,7 @@ public final class MemberStarter {
 
     /** Creates the discovery request for a member that has no log. */
     public static DiscoveryRequest question(Parts parts, MemberSettings settings, EventLoop loop) {
-        return new DiscoveryRequest(settings, loop, (self, token) -> parts.memberships()
+        return new DiscoveryRequest(settings, loop, parts.environment().clock(), (self, token) -> parts.memberships()
                 .initial(self, token)
                 .members()
                 .get(0)

@@ -383,8 +383,8 @@ final class Flags {
                         "Requests in the audit log: none, writes, all, or a file with rules. Refused requests are always there.")
                 .text(
                         "tls-provider",
-                        "boringssl",
-                        "TLS for clients: 'boringssl' is faster, but refuses clients with P-521 or Ed25519 keys; 'jdk' accepts all.")
+                        "auto",
+                        "TLS for clients: 'auto' selects by the certificates; 'boringssl' is faster with client certificates, but unusual ones need a second attempt; 'jdk'.")
                 .text(
                         "limits-file",
                         "",

@@ -1,28 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.ctl;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.security.GeneralSecurityException;
+import java.time.InstantSource;
+import java.util.List;
 import javax.net.ssl.HttpsURLConnection;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
+import org.kvorum.tls.CertificateCheck;
 import org.kvorum.tls.ClientTls;
-import org.kvorum.tls.Pem;
+import org.kvorum.tls.ClientTlsOptions;
+import org.kvorum.tls.TlsFiles;
+import org.kvorum.tls.TlsProtocols;
 
 /**
  * The TLS settings of the flags.
  *
  * @param cert the file with the client's certificate; may be empty
  * @param key the file with its private key; may be empty
- * @param cacert the file with trusted CA certificates; if empty, those of the JDK count
+ * @param cacert the file with trusted CA certificates; if empty, those of the system count
  * @param serverName the name that the server's certificate must have; if empty, that of the host
  * @param skipVerify whether to accept any certificate
  * @param wanted whether to use TLS for endpoints without a scheme
@@ -65,33 +64,22 @@ public record TlsSettings(
 
     SslContext context() {
         try {
-            SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-            if (skipVerify) {
-                context.trustManager(InsecureTrustManagerFactory.INSTANCE);
-            } else {
-                context.trustManager(ClientTls.trusting(
-                        cacert.isEmpty() ? "" : readable(cacert).getPath()));
-            }
-            if (!cert.isEmpty()) {
-                // not by Netty, which reads only keys of PKCS #8; those of kubeadm and cfssl are older
-                context.keyManager(Pem.key(content(key)), Pem.certificates(content(cert)));
-            }
-            return context.build();
-        } catch (GeneralSecurityException | IOException | IllegalArgumentException wrong) {
+            var files = new TlsFiles(readable(cert), readable(key), readable(cacert), "");
+            return ClientTls.contextOf(
+                    new ClientTlsOptions(
+                            files, "", skipVerify, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of("h2")),
+                    InstantSource.system());
+        } catch (IOException | IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("invalid certificate or key: " + wrong.getMessage());
         }
     }
 
-    private static byte[] content(String name) throws IOException {
-        return Files.readAllBytes(readable(name).toPath());
-    }
-
-    private static File readable(String name) {
+    private static String readable(String name) {
         var file = new File(name);
-        if (!file.canRead()) {
+        if (!name.isEmpty() && !file.canRead()) {
             throw CommandFailure.badArguments(
                     "cannot read " + name + ": " + (file.exists() ? "permission denied" : "no such file or directory"));
         }
-        return file;
+        return name;
     }
 }

@@ -3,6 +3,8 @@ package org.kvorum.server.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,11 @@ final class FoundersSearchTest {
     private FoundersSearch search(String mode) {
         return new FoundersSearch(
                 framework.context(),
-                new DiscoveryRequest(new MemberSettings(Map.of("discovery-mode", mode)), loop, (self, token) -> 1),
+                new DiscoveryRequest(
+                        new MemberSettings(Map.of("discovery-mode", mode)),
+                        loop,
+                        InstantSource.fixed(Instant.EPOCH),
+                        (self, token) -> 1),
                 (asked, founders) -> found.add(founders),
                 (asked, failure) -> failures.add(failure));
     }

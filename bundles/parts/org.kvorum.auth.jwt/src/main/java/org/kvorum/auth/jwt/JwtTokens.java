@@ -102,13 +102,15 @@ final class JwtTokens implements Tokens {
             if (claims == null) {
                 LOG.warn("refused a JWT token: its signature does not match the keys");
             } else if (claims.getClaim("username") instanceof String username
-                    && claims.getClaim("revision") instanceof Number revision) {
+                    && claims.getClaim("revision") instanceof Number revision
+                    // Revision 0 stands for a caller whose rights cannot be out of date, which no token may claim.
+                    && revision.longValue() > 0) {
                 return new Known(
                         new Identity(username, revision.longValue()),
                         instant(claims.getNotBeforeTime(), Instant.MIN),
                         instant(claims.getExpirationTime(), Instant.MAX));
             } else {
-                LOG.warn("refused a JWT token: it has no username or no revision");
+                LOG.warn("refused a JWT token: it has no username or no positive revision");
             }
         } catch (JOSEException | ParseException e) {
             LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to parse a JWT token");

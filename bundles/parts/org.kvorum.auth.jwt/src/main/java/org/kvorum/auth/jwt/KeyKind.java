@@ -142,8 +142,8 @@ enum KeyKind {
         if (!isPrivate) {
             return new Pair("", null, checked(Pem.publicKey(file)));
         }
-        var key = checked(Pem.key(file));
-        return new Pair("", key, PublicKeys.of(key));
+        var pair = Pem.keyPair(file);
+        return new Pair("", checked(pair.getPrivate()), pair.getPublic());
     }
 
     private <K extends Key> K checked(K key) throws KeyException {

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
@@ -48,6 +53,26 @@ final class JwtTokensTest {
                 directory.resolve(name),
                 "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
                         + label + "-----\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                ",\"revision\":1|true",
+                ",\"revision\":0|false",
+                ",\"revision\":0.5|false",
+                ",\"revision\":-1|false",
+                ",\"revision\":\"1\"|false",
+                "''|false"
+            })
+    void aTokenNeedsAPositiveRevision(String claim, boolean accepted) throws Exception {
+        var secret = "s".repeat(64);
+        var token =
+                new JWSObject(new JWSHeader(JWSAlgorithm.HS256), new Payload("{\"username\":\"root\"" + claim + "}"));
+        token.sign(new MACSigner(secret));
+        var tokens = open("HS256", Map.of("priv-key", Files.writeString(directory.resolve("secret"), secret)));
+        assertThat(tokens.verify(token.serialize()).isPresent()).isEqualTo(accepted);
     }
 
     private static KeyPair pair(String kind) throws GeneralSecurityException {

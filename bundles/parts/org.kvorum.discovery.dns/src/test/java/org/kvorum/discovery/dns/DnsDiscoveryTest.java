@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -193,6 +195,8 @@ final class DnsDiscoveryTest {
             int equals = flag.indexOf('=');
             values.put(flag.substring(2, equals), flag.substring(equals + 1));
         }
-        return new DnsDiscovery().discover(new DiscoveryRequest(new MemberSettings(values), loop, (self, token) -> 0));
+        return new DnsDiscovery()
+                .discover(new DiscoveryRequest(
+                        new MemberSettings(values), loop, InstantSource.fixed(Instant.EPOCH), (self, token) -> 0));
     }
 }

@@ -32,7 +32,7 @@ public final class EtcdDiscovery implements Discovery {
 
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration pauseUnit) {
         try {
-            var settings = ServiceSettings.of(request.settings());
+            var settings = ServiceSettings.of(request.settings(), request.clock());
             var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
             if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
                 throw new DiscoveryException(

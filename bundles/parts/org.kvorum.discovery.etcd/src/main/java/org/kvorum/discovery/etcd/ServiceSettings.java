@@ -4,6 +4,7 @@ package org.kvorum.discovery.etcd;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.discovery.DiscoveryException;
@@ -34,7 +35,7 @@ record ServiceSettings(
      *
      * @throws DiscoveryException if they are incomplete, or if a file for TLS is not valid
      */
-    static ServiceSettings of(MemberSettings settings) {
+    static ServiceSettings of(MemberSettings settings, InstantSource clock) {
         boolean secure = isSecure(settings);
         var endpoints = settings.get(Setting.DISCOVERY_ENDPOINTS).stream()
                 .map(String::strip)
@@ -56,7 +57,7 @@ record ServiceSettings(
                 together ? user.substring(0, colon) : user,
                 together ? user.substring(colon + 1) : password,
                 endpoints.stream().anyMatch(RegistryEndpoint::secure)
-                        ? Optional.of(context(settings))
+                        ? Optional.of(context(settings, clock))
                         : Optional.empty());
     }
 
@@ -75,15 +76,17 @@ record ServiceSettings(
                 "");
     }
 
-    private static SslContext context(MemberSettings settings) {
+    private static SslContext context(MemberSettings settings, InstantSource clock) {
         try {
-            return ClientTls.contextOf(new ClientTlsOptions(
-                    files(settings),
-                    "",
-                    settings.get(Setting.DISCOVERY_INSECURE_SKIP_TLS_VERIFY),
-                    CertificateCheck.NONE,
-                    TlsProtocols.DEFAULT,
-                    List.of("h2")));
+            return ClientTls.contextOf(
+                    new ClientTlsOptions(
+                            files(settings),
+                            "",
+                            settings.get(Setting.DISCOVERY_INSECURE_SKIP_TLS_VERIFY),
+                            CertificateCheck.NONE,
+                            TlsProtocols.DEFAULT,
+                            List.of("h2")),
+                    clock);
         } catch (IOException e) {
             throw new DiscoveryException("discovery over TLS: " + e.getMessage());
         }

@@ -21,6 +21,7 @@ import org.kvorum.tls.ServerTls;
 import org.kvorum.tls.ServerTlsOptions;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
+import org.kvorum.tls.TlsProvider;
 
 /** TLS for the connections between members, in both directions. Thread-safe. */
 public final class PeerSecurity implements AutoCloseable {
@@ -131,7 +132,7 @@ public final class PeerSecurity implements AutoCloseable {
                             allowed().and(address),
                             protocols(),
                             List.of(),
-                            false),
+                            TlsProvider.JDK),
                     "peer",
                     clock);
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.InstantSource;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -25,7 +26,8 @@ final class Certificates {
      */
     Certificates(Path authorities) throws IOException, GeneralSecurityException {
         var context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {ClientTls.trusting(authorities.toString())}, null);
+        context.init(
+                null, new TrustManager[] {ClientTls.trusting(authorities.toString(), InstantSource.system())}, null);
         this.sockets = context.getSocketFactory();
     }
 

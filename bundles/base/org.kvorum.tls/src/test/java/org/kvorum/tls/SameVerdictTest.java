@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Certificates, keys and files get the same verdict as from etcd. Its verdicts are kept in {@code etcd-verdicts.txt}; after a change of the cases, run {@link
+ * #theTableIsTrue} with {@code -Dkvorum.rewrite=true}.
+ */
+final class SameVerdictTest {
+    private static final Path TABLE = Path.of("src/test/resources/etcd-verdicts.txt");
+
+    /** Both providers drop bytes after a certificate before the verification sees it. Programs of Go and of this project refuse to send them. */
+    private static final String INVISIBLE = "leaf: data after it | ";
+
+    @TempDir
+    private Path folder;
+
+    /** Reads lines of the form {@code case | column: verdict | column: verdict}. */
+    private static Map<String, String> table() throws IOException {
+        var table = new LinkedHashMap<String, String>();
+        for (var line : Files.readAllLines(TABLE)) {
+            var cells = line.split(" \\| ", -1);
+            for (int i = 1; i < cells.length; i++) {
+                var cell = cells[i].split(": ", -1);
+                table.put(cells[0] + " | " + cell[0], cell[1]);
+            }
+        }
+        return table;
+    }
+
+    private static void write(Map<String, String> table) throws IOException {
+        var lines = new LinkedHashMap<String, String>();
+        table.forEach((key, verdict) -> {
+            var name = key.substring(0, key.lastIndexOf(" | "));
+            lines.put(name, lines.getOrDefault(name, name) + key.substring(name.length()) + ": " + verdict);
+        });
+        Files.write(TABLE, lines.values());
+    }
+
+    /** Returns the cases with another verdict than in the table. */
+    private static List<String> differences(Map<String, String> verdicts, BiPredicate<String, String> same)
+            throws IOException {
+        var table = table();
+        return verdicts.entrySet().stream()
+                .filter(own -> !own.getKey().startsWith(INVISIBLE))
+                .filter(own -> !same.test(table.getOrDefault(own.getKey(), "missing"), own.getValue()))
+                .map(own -> own.getKey() + ": etcd " + table.get(own.getKey()) + ", here " + own.getValue())
+                .toList();
+    }
+
+    /** etcd checks the address of a peer after the handshake, without an alert. For a certificate that cannot be parsed, each provider has its own alert. */
+    private static boolean isSame(String etcd, String own) {
+        return etcd.equals(own)
+                || (!own.equals(Probe.ACCEPTED)
+                        && List.of(Probe.CLOSED, "decode_error").contains(etcd));
+    }
+
+    @Test
+    void byDefault() throws Exception {
+        try (var own = new OwnVerdicts(folder, TlsProvider.AUTO)) {
+            own.ofClients();
+            own.ofOwnFiles();
+            var verdicts = own.ofPeersAndServers();
+            assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
+            assertThat(verdicts).hasSameSizeAs(table());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JDK", "BORINGSSL"})
+    void onTheClientPortWith(TlsProvider provider) throws Exception {
+        try (var own = new OwnVerdicts(folder, provider)) {
+            // Only the part in which the default selects the other provider.
+            var verdicts = provider == TlsProvider.JDK ? own.ofOwnFiles() : own.ofClients();
+            assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
+        }
+    }
+
+    @Test
+    @EnabledIfEnvironmentVariable(
+            named = "KVORUM_ETCDS",
+            matches = ".+",
+            disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
+    void theTableIsTrue() throws Exception {
+        try (var releases = Files.newDirectoryStream(Path.of(System.getenv("KVORUM_ETCDS")), "3.7.*");
+                var etcd = new EtcdVerdicts(folder, releases.iterator().next())) {
+            etcd.ofClients();
+            etcd.ofOwnFiles();
+            var verdicts = etcd.ofPeersAndServers();
+            if (Boolean.getBoolean("kvorum.rewrite")) {
+                write(verdicts);
+            }
+            assertThat(differences(verdicts, String::equals)).isEmpty();
+        }
+    }
+}
