@@ -71,7 +71,6 @@
               <target>
                 <mkdir dir="${project.build.outputDirectory}"/>
                 <mkdir dir="${kvorum.image.rest}/var/lib/kvorum"/>
-                <mkdir dir="${kvorum.image.rest}/var/cache/kvorum"/>
               </target>
             </configuration>
           </execution>
@@ -140,10 +139,6 @@
               <!-- so that the container can run as any user -->
               <permission>
                 <file>/var/lib/kvorum</file>
-                <mode>777</mode>
-              </permission>
-              <permission>
-                <file>/var/cache/kvorum</file>
                 <mode>777</mode>
               </permission>
             </permissions>

@@ -38,11 +38,9 @@ create_trained() {
         mv -f "$scratch/early-classes" "$cache/early-classes"
 }
 
-# Returns whether the archive of a kind can be used, and sets state. An archive contains the paths of the jars. It is code, so the
-# folder of another user is not trusted.
+# Returns whether the archive of a kind can be used, and sets state. An archive contains the paths of the jars.
 has() {
     state=
-    [ -O "$cache" ] || return
     [ ! -r "$cache/$1.state" ] || read -r state <"$cache/$1.state"
     [ "$state" = "$home" ] && [ -r "$cache/$1.archive" ]
 }
@@ -50,7 +48,7 @@ has() {
 # Creates the archive of a kind, if it is missing. Other members that start at the same time do not wait for it.
 provide() {
     kind=$1
-    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -O "$cache" ] || [ ! -w "$cache" ]; then
+    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -w "$cache" ]; then
         return
     fi
     # remove the lock and the files of a process that was killed

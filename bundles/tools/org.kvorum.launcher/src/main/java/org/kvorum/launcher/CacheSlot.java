@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
@@ -57,22 +58,36 @@ final class CacheSlot implements AutoCloseable {
     /**
      * Takes a slot in the cache. If that is not possible, takes one in a new temporary folder, which is deleted with the slot.
      *
-     * @param lastResort the folder to use if there is no temporary folder either: in a hardened container only the data directory is writable
+     * @param cache a folder that the start script has found to be private
+     * @param lastResort the folder to use if there is no safe temporary folder either: in a hardened container only the data directory is writable
      */
-    static CacheSlot takeOrMake(Path cache, Path lastResort) throws IOException {
+    static CacheSlot takeOrMake(Path cache, Path lastResort, SafePlaces places) throws IOException {
         try {
             return take(cache);
         } catch (IOException e) {
+            var parent = Path.of(System.getProperty("java.io.tmpdir"));
+            if (places.objectionToNewFiles(parent).isPresent()) {
+                return takeInData(lastResort, places);
+            }
             Path temporary;
             try {
-                temporary = Files.createTempDirectory("kvorum");
+                temporary = Files.createTempDirectory(parent, "kvorum");
             } catch (IOException readOnly) {
-                return take(lastResort);
+                return takeInData(lastResort, places);
             }
             var slot = take(temporary);
             slot.temporary = temporary;
             return slot;
         }
+    }
+
+    /** Volumes of containers are often open to a group or to everybody, so such a folder is not refused. But nothing that is already in it is used. */
+    private static CacheSlot takeInData(Path folder, SafePlaces places) throws IOException {
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
+                && places.objection(folder).isPresent()) {
+            delete(folder);
+        }
+        return take(folder);
     }
 
     Path storage() {

@@ -135,8 +135,8 @@ final class Container {
         }
         var kind = isolated ? "isolated" : "flat";
         // even in the data directory, a cache belongs to one build of the distribution
-        var inData = config.ownDirectory().resolve("cache").resolve(cache.getFileName());
-        var slot = CacheSlot.takeOrMake(cache.resolve(kind), inData.resolve(kind));
+        var inData = config.ownDirectory().resolve("cache-" + kind + "-" + cache.getFileName());
+        var slot = CacheSlot.takeOrMake(cache.resolve(kind), inData, plugins.places());
         var scratch = slot.emptyScratch();
         ensureTemporaryFolder(scratch);
         var trained = System.getProperty("kvorum.trained", "");
@@ -190,10 +190,12 @@ final class Container {
         return framework;
     }
 
-    /** Replaces a temporary folder that is not writable, as in a hardened container. Netty unpacks its native libraries there. */
-    private static void ensureTemporaryFolder(Path replacement) {
+    /** Replaces a temporary folder that is not writable, as in a hardened container, or in which others could replace files. Netty unpacks its native libraries there. */
+    private void ensureTemporaryFolder(Path replacement) {
         var folder = Path.of(System.getProperty("java.io.tmpdir"));
-        if (!Files.isDirectory(folder) || !Files.isWritable(folder)) {
+        if (!Files.isDirectory(folder)
+                || !Files.isWritable(folder)
+                || plugins.places().objectionToNewFiles(folder).isPresent()) {
             System.setProperty("java.io.tmpdir", replacement.toString());
         }
     }
@@ -227,6 +229,8 @@ final class Container {
         settings.put("felix.cache.locking", "false");
         // registering URL handlers with the JDK slows down the start, and URLs here have their own
         settings.put("felix.service.urlhandlers", "false");
+        // the shell would run etc/gosh_profile of the working directory
+        settings.put("gosh.home", scratch.toString());
         settings.putAll(platform.settings(scratch));
         return settings;
     }

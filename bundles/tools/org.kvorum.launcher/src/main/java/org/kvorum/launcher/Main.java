@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.api.member.Setting;
@@ -32,6 +33,9 @@ public final class Main {
     /** Runs until the process exits. */
     public static void main(String[] args) throws InterruptedException, IOException {
         noteBegun();
+        // Go asks the name service for each connection; the JVM would remember answers for up to 30 seconds
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.rehearsal");
         if (scratch != null) {
@@ -44,8 +48,9 @@ public final class Main {
         }
     }
 
+    /** Returns the folder that the start script has found to be private. Without the script, there is none. */
     private static Path cache() {
-        return Path.of(System.getProperty("kvorum.cache", System.getProperty("java.io.tmpdir")));
+        return Path.of(System.getProperty("kvorum.cache", "/dev/null/none"));
     }
 
     /** Deletes a marker file to tell the start script that the virtual machine has started. If the file remains, the script looks for the reason. */
@@ -121,8 +126,10 @@ public final class Main {
             FailPoints.install(System.getenv());
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = Boolean.getBoolean("kvorum.isolated");
+            var places = new SafePlaces(home);
             // a rehearsal must not load the operator's plugins
-            var plugins = audience instanceof Rehearsal ? new Plugins(List.of()) : Plugins.of(home, config);
+            var plugins =
+                    audience instanceof Rehearsal ? new Plugins(List.of(), places) : Plugins.of(home, config, places);
             new Container(Distribution.in(home), plugins, cache(), isolated, config, audience).run();
             System.exit(0);
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.osgi.framework.Bundle;
@@ -31,6 +34,8 @@ final class Platform {
 
     /** This bundle opens a terminal when it starts, so it is started only for a console. */
     private static final String TERMINAL = "org.apache.felix.gogo.jline";
+
+    private static final String WATCHED = ".*\\.(jar|cfg|config)";
 
     /** The delay that leaves the processor to the first requests, which are slow enough until the JVM has compiled their code. */
     private static final long PATIENCE_MILLIS = 5_000;
@@ -57,19 +62,23 @@ final class Platform {
         watched.add(configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations));
         var folders = watched.stream()
                 .filter(Files::isDirectory)
+                .filter(this::isSafe)
                 .map(folder -> folder.toAbsolutePath().toString())
                 .toList();
+        var ignored = new HashSet<>(plugins.names());
+        folders.forEach(folder -> ignored.addAll(unsafeFiles(Path.of(folder))));
         boolean interactive = settings.get(Setting.CONSOLE);
         return Map.of(
                 "felix.cm.dir",
                 settings.ownDirectory().resolve("config").toAbsolutePath().toString(),
                 "felix.fileinstall.dir",
-                String.join(",", folders),
+                // without a folder, it would watch "load" in the working directory
+                folders.isEmpty() ? scratch.resolve("none").toString() : String.join(",", folders),
                 // by default, each start creates folders with random names, and tries forever if that fails
                 "felix.fileinstall.tmpdir",
                 scratch.toString(),
                 "felix.fileinstall.filter",
-                filter(plugins.names()),
+                filter(ignored),
                 "felix.fileinstall.poll",
                 "1000",
                 "felix.fileinstall.noInitialDelay",
@@ -85,13 +94,31 @@ final class Platform {
                 interactive ? "" : "--nointeractive --noshutdown");
     }
 
+    private boolean isSafe(Path path) {
+        var objection = plugins.places().objection(path);
+        objection.ifPresent(reason -> LOG.atWarn()
+                .addKeyValue("path", path)
+                .addKeyValue("reason", reason)
+                .log("plugins and settings from this place are ignored, because other users could change them"));
+        return objection.isEmpty();
+    }
+
+    private List<String> unsafeFiles(Path folder) {
+        var names = folder.toFile().list();
+        return names == null
+                ? List.of()
+                : Stream.of(names)
+                        .filter(name -> name.matches(WATCHED) && !isSafe(folder.resolve(name)))
+                        .toList();
+    }
+
     /**
      * Returns the files that File Install watches. It must not handle plugins that exist at the start, because the member may depend on them; new ones are
      * installed at once.
      */
     private static String filter(Set<String> installed) {
         var names = installed.stream().map(Pattern::quote).sorted().collect(Collectors.joining("|"));
-        return (names.isEmpty() ? "" : "(?!(" + names + ")$)") + ".*\\.(jar|cfg|config)";
+        return (names.isEmpty() ? "" : "(?!(" + names + ")$)") + WATCHED;
     }
 
     /** Returns whether a console is requested. */

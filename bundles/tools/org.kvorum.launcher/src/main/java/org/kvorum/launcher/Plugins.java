@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * its bundle is running.
  *
  * @param folders the plugin folders, in installation order
+ * @param places decides which folders and jars are refused, because others could change them
  */
-record Plugins(List<Path> folders) {
+record Plugins(List<Path> folders, SafePlaces places) {
     /** The plugin folder of the distribution. */
     static final String FOLDER = "plugins";
 
@@ -43,7 +44,7 @@ record Plugins(List<Path> folders) {
     record Refusal(Path jar, String reason) {}
 
     /** Returns the plugins of the distribution's folder and of {@code --plugins-dir}, if that is set. */
-    static Plugins of(Path home, MemberSettings settings) {
+    static Plugins of(Path home, MemberSettings settings, SafePlaces places) {
         var folders = new ArrayList<>(List.of(home.resolve(FOLDER)));
         var further = settings.get(Setting.PLUGINS_DIR);
         if (!further.isEmpty()) {
@@ -52,7 +53,7 @@ record Plugins(List<Path> folders) {
                 LOG.atWarn().addKeyValue("plugins-dir", further).log("the plugin folder does not exist");
             }
         }
-        return new Plugins(List.copyOf(folders));
+        return new Plugins(List.copyOf(folders), places);
     }
 
     /** Returns the file names of the current plugins. */
@@ -77,6 +78,7 @@ record Plugins(List<Path> folders) {
         var installed = new ArrayList<Bundle>();
         for (var jar : jars(refused)) {
             try {
+                requireSafe(jar);
                 installed.add(install(context, jar));
             } catch (BundleException | IOException e) {
                 refused.add(new Refusal(jar, reason(e)));
@@ -122,16 +124,24 @@ record Plugins(List<Path> folders) {
         for (var folder : folders) {
             if (Files.isDirectory(folder)) {
                 try (var files = Files.list(folder)) {
+                    requireSafe(folder);
                     files.filter(file -> file.getFileName().toString().endsWith(".jar"))
                             .map(Path::toAbsolutePath)
                             .sorted()
                             .forEach(jars::add);
                 } catch (IOException e) {
-                    refused.add(new Refusal(folder, e.toString()));
+                    refused.add(new Refusal(folder, reason(e)));
                 }
             }
         }
         return jars;
+    }
+
+    private void requireSafe(Path path) throws IOException {
+        var objection = places.objection(path);
+        if (objection.isPresent()) {
+            throw new IOException(objection.get() + "; only root and the member's user may be able to change plugins");
+        }
     }
 
     private static Bundle install(BundleContext context, Path jar) throws BundleException, IOException {

@@ -32,7 +32,7 @@ class CacheSlotTest {
     void anUnusableCacheIsReplacedByATemporaryFolder(@TempDir Path folder) throws IOException {
         var file = Files.writeString(folder.resolve("file"), "in the way");
         Path storage;
-        try (var slot = CacheSlot.takeOrMake(file, file)) {
+        try (var slot = CacheSlot.takeOrMake(file, file, new SafePlaces(folder))) {
             storage = Files.createDirectory(slot.storage());
             assertThat(storage.startsWith(folder)).isFalse();
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleEvent;
@@ -53,8 +55,8 @@ class PluginsTest {
         var exports = Map.of("Bundle-SymbolicName", "library", "Export-Package", "some.library");
         Files.move(jar("library.jar", exports), further.resolve("library.jar"));
 
-        var refused =
-                new Plugins(List.of(folder, further, folder.resolve("missing"))).start(framework.getBundleContext());
+        var refused = new Plugins(List.of(folder, further, folder.resolve("missing")), new SafePlaces(storage))
+                .start(framework.getBundleContext());
 
         assertThat(refused).isEmpty();
         assertThat(states()).isEqualTo(Map.of("user 0.0.0", Bundle.ACTIVE, "library 0.0.0", Bundle.ACTIVE));
@@ -70,7 +72,7 @@ class PluginsTest {
         jar("sound.jar", Map.of("Bundle-SymbolicName", "sound"));
         jar("twin.jar", Map.of("Bundle-SymbolicName", "sound"));
 
-        var reasons = new Plugins(List.of(folder))
+        var reasons = new Plugins(List.of(folder), new SafePlaces(storage))
                 .start(framework.getBundleContext()).stream()
                         .collect(Collectors.toMap(
                                 refusal -> refusal.jar().getFileName().toString(), Plugins.Refusal::reason));
@@ -91,7 +93,7 @@ class PluginsTest {
     void theNextStartUsesTheCurrentJars() throws Exception {
         jar("exchanged.jar", Map.of("Bundle-SymbolicName", "exchanged", "Bundle-Version", "1.0.0"));
         jar("removed.jar", Map.of("Bundle-SymbolicName", "removed"));
-        new Plugins(List.of(folder)).start(framework.getBundleContext());
+        new Plugins(List.of(folder), new SafePlaces(storage)).start(framework.getBundleContext());
         assertThat(states()).containsOnlyKeys("exchanged 1.0.0", "removed 0.0.0");
         end();
         jar("exchanged.jar", Map.of("Bundle-SymbolicName", "exchanged", "Bundle-Version", "2.0.0"));
@@ -99,9 +101,9 @@ class PluginsTest {
 
         begin();
         assertThat(states()).containsOnlyKeys("exchanged 1.0.0", "removed 0.0.0");
-        new Plugins(List.of(folder)).forget(framework.getBundleContext());
+        new Plugins(List.of(folder), new SafePlaces(storage)).forget(framework.getBundleContext());
         assertThat(states()).isEmpty();
-        new Plugins(List.of(folder)).start(framework.getBundleContext());
+        new Plugins(List.of(folder), new SafePlaces(storage)).start(framework.getBundleContext());
 
         assertThat(states()).isEqualTo(Map.of("exchanged 2.0.0", Bundle.ACTIVE));
     }
@@ -109,7 +111,7 @@ class PluginsTest {
     @Test
     void aMissingEngineIsNotReportedDuringAStop() throws Exception {
         var context = framework.getBundleContext();
-        var plugins = new Plugins(List.of(folder));
+        var plugins = new Plugins(List.of(folder), new SafePlaces(storage));
         assertThat(plugins.lookFor("missing", context)).isTrue();
 
         var reported = new ArrayList<Boolean>();
@@ -121,6 +123,43 @@ class PluginsTest {
         end();
 
         assertThat(reported).isNotEmpty().containsOnly(false);
+    }
+
+    @Test
+    void jarsThatOthersCouldChangeAreRefused(@TempDir Path elsewhere) throws IOException {
+        var open = Files.createDirectory(elsewhere.resolve("open"));
+        Files.setAttribute(open, "unix:mode", 0x1ff);
+        var sticky = Files.createDirectory(elsewhere.resolve("sticky"));
+        Files.setAttribute(sticky, "unix:mode", 0x3ff);
+        var below = Files.createDirectory(open.resolve("below"));
+        Files.move(jar("a.jar", Map.of("Bundle-SymbolicName", "a")), sticky.resolve("a.jar"));
+        Files.move(jar("b.jar", Map.of("Bundle-SymbolicName", "b")), below.resolve("b.jar"));
+        Files.createSymbolicLink(folder.resolve("linked.jar"), folder.relativize(below.resolve("b.jar")));
+        Files.setAttribute(jar("writable.jar", Map.of("Bundle-SymbolicName", "writable")), "unix:mode", 0x1b6);
+        jar("sound.jar", Map.of("Bundle-SymbolicName", "sound"));
+
+        var refused = new Plugins(List.of(folder, sticky, below), new SafePlaces(storage))
+                .start(framework.getBundleContext());
+
+        assertThat(states()).containsOnlyKeys("sound 0.0.0");
+        assertThat(refused).hasSize(4).allMatch(refusal -> refusal.reason().startsWith("other users can write to "));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "only root can give a file to another user")
+    void jarsAndLinksOfAnotherUserAreRefused(@TempDir Path elsewhere) throws IOException {
+        Files.setAttribute(jar("foreign.jar", Map.of("Bundle-SymbolicName", "foreign")), "unix:uid", 4711);
+        var target = Files.move(jar("a.jar", Map.of("Bundle-SymbolicName", "a")), elsewhere.resolve("a.jar"));
+        var link = Files.createSymbolicLink(folder.resolve("linked.jar"), target);
+        Files.setAttribute(link, "unix:uid", 4711, LinkOption.NOFOLLOW_LINKS);
+
+        var refused = new Plugins(List.of(folder), new SafePlaces(storage)).start(framework.getBundleContext());
+
+        assertThat(states()).isEmpty();
+        assertThat(refused).hasSize(2).allMatch(refusal -> refusal.reason().contains("belongs to another user"));
     }
 
     private Map<String, Integer> states() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +22,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
@@ -42,7 +47,10 @@ class ScriptTest {
         Files.writeString(home.resolve("lib/build"), "test\n");
         var bin = Files.createDirectories(home.resolve("bin"));
         Files.copy(SCRIPT, bin.resolve("kvorum"), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createDirectories(home.resolve("lib"));
+        Files.copy(
+                SCRIPT.resolveSibling("kvorumctl"),
+                bin.resolve("kvorumctl"),
+                java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
         for (var part : List.of("archive.sh", "hot-methods", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
@@ -209,6 +217,99 @@ class ScriptTest {
 
         assertThat(ended.out()).contains("-XX:AOTCache=" + shipped, "-Dkvorum.trained=" + shipped);
         assertThat(ended.err()).isEmpty();
+    }
+
+    /**
+     * Runs shell commands in a new folder, and then both programs with its {@code a/cache}, and with a JDK that prints its arguments.
+     *
+     * @param commands {@code other} runs a command as another user, and {@code $as} is put before the programs
+     */
+    private static String withCacheAfter(Path folder, String commands) throws Exception {
+        fakeJdk(folder.resolve("jdk"), 21, "echo \"$@\"");
+        var script = """
+                other() { setpriv --reuid=4711 --regid=4711 --clear-groups "$@"; }
+                umask 022; chmod -R go+rX . "$0"; mkdir -p a/cache elsewhere; echo precious >victim; own=a/cache/test-21; as=
+                plant() { $1 mkdir -p $own; $1 ln -s "$PWD/victim" $own/beginning
+                    for f in classes.archive classes.state ctl.jsa ctl.archived; do $1 sh -c "echo '$0' >$own/$f"; done; }
+                %s
+                export KVORUM_JAVA_HOME=$PWD/jdk KVORUM_CACHE_DIR=$PWD/a/cache
+                $as "$0/bin/kvorum"; $as "$0/bin/kvorumctl"
+                """.formatted(commands);
+        var process = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    private static void assertCacheIsRefused(Path folder, String commands) throws Exception {
+        assertThat(withCacheAfter(folder, commands))
+                .contains("other users could put code there", "-Dkvorum.cache=/dev/null/", "kvorumctl.jar")
+                .doesNotContain("SharedArchiveFile");
+        assertThat(folder.resolve("victim")).hasContent("precious");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {":", "chmod 1777 a", "chmod 1777 a/cache", "mv a/cache elsewhere; ln -s ../elsewhere/cache a"})
+    void aPrivateCacheIsUsed(String change, @TempDir Path folder) throws Exception {
+        assertThat(withCacheAfter(folder, "plant; chmod 700 $own; " + change))
+                .contains("classes.archive", "ctl.jsa")
+                .doesNotContain("warn");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "chmod 777 a",
+                "chmod 775 a/cache",
+                "chmod 1777 $own",
+                "chmod 755 $own",
+                "mv a/cache elsewhere; ln -s ../elsewhere/cache a; chmod 777 elsewhere"
+            })
+    void aCacheThatOthersCanWriteToIsNotUsed(String change, @TempDir Path folder) throws Exception {
+        assertCacheIsRefused(folder, "plant; chmod 700 $own; " + change);
+    }
+
+    @ParameterizedTest
+    @EnabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "only root can act as another user")
+    @ValueSource(
+            strings = {
+                "chown 4711 a/cache; plant other",
+                "chmod 1777 a/cache; plant other; other chmod 700 $own",
+                "plant; chmod 700 $own; chown 4711 a",
+                "chmod 1777 a; rmdir a/cache; other ln -s ../elsewhere a/cache"
+            })
+    void theCacheOfAnotherUserIsNotUsed(String commands, @TempDir Path folder) throws Exception {
+        assertCacheIsRefused(folder, commands);
+        assertThat(folder.resolve("elsewhere")).isEmptyDirectory();
+    }
+
+    /** As in the image. */
+    @Test
+    @EnabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "only root can act as another user")
+    void everyUserHasACacheInAStickyFolder(@TempDir Path folder) throws Exception {
+        assertThat(withCacheAfter(folder, "chmod 1777 a/cache; plant; as=other"))
+                .contains("-Dkvorum.cache=" + folder.toRealPath() + "/a/cache/kvorum-4711/test-21")
+                .doesNotContain("other users");
+    }
+
+    @Test
+    void aJdkThatOthersCanWriteToIsNotSelected(@TempDir Path user) throws Exception {
+        var jdk = user.resolve(".sdkman/candidates/java/97");
+        fakeJdk(jdk, 97, "exit 42");
+        assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isEqualTo(42);
+
+        Files.setPosixFilePermissions(jdk, PosixFilePermissions.fromString("rwxrwxrwx"));
+        assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isZero();
     }
 
     private static void fakeJdk(Path jdk, int version, String script) throws IOException {
