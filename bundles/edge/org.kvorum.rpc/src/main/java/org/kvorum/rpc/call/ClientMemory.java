@@ -123,6 +123,10 @@ public final class ClientMemory {
         return all.bytesMax() / 8 * 7;
     }
 
+    private boolean isShort(boolean stranger) {
+        return all.used() > largeLimit() || (stranger && strangers.used() > all.bytesMax() / 4);
+    }
+
     private void release(long bytes, boolean stranger) {
         all.release(bytes);
         if (stranger) {
@@ -155,6 +159,9 @@ public final class ClientMemory {
 
         /** Whether answers have taken memory beyond the limit for requests, whose spare part is not for new requests either. */
         private boolean beyond;
+
+        /** Whether the client has left calls that are still counted, when memory was short. It gets no more until that has passed. */
+        private volatile boolean overdrawn;
 
         private long used;
         private long taken;
@@ -203,6 +210,12 @@ public final class ClientMemory {
                 stranger = false;
                 strangers.release(taken);
             }
+            if (overdrawn && !answers && change > 0) {
+                overdrawn = isShort(stranger);
+                if (overdrawn) {
+                    return false;
+                }
+            }
             long next = used + change;
             if (beyond && !answers && change > 0 && next > SMALL_BYTES) {
                 beyond = all.used() > largeLimit();
@@ -228,7 +241,7 @@ public final class ClientMemory {
 
         /** Returns a counter for memory that other threads release, or that stays in use after the connection is closed. Thread-safe. */
         public Claim claim() {
-            return new Claim(!known);
+            return new Claim(this);
         }
 
         /** Returns everything but the claims, at the end of the connection. */
@@ -243,13 +256,15 @@ public final class ClientMemory {
 
     /** Counts the memory of one call beyond its messages. Thread-safe. */
     public final class Claim {
+        private final Part part;
         private final boolean stranger;
         private @Nullable CompletableFuture<Boolean> abandoned;
         private long held;
         private boolean closed;
 
-        private Claim(boolean stranger) {
-            this.stranger = stranger;
+        private Claim(Part part) {
+            this.part = part;
+            this.stranger = !part.known;
         }
 
         /** Adds the change. Returns {@code false}, and adds nothing, if there is not enough memory. Counts nothing after {@link #close}. */
@@ -276,6 +291,7 @@ public final class ClientMemory {
                 all.take(bytes, Long.MAX_VALUE);
                 strangers.take(stranger ? bytes : 0, Long.MAX_VALUE);
                 held += bytes;
+                part.overdrawn = isShort(stranger);
                 var timeout = new CompletableFuture<Boolean>();
                 var unused = timeout.completeOnTimeout(true, ABANDONED_SECONDS, TimeUnit.SECONDS)
                         .thenRun(this::close);

@@ -63,6 +63,9 @@ final class GatewayContext implements RpcContext {
     /** The memory of the last request; event loop only. */
     private long requestBytes;
 
+    /** Whether there is a request that a handler may keep; event loop only. */
+    private boolean converted;
+
     private @Nullable Runnable stopDeadline;
 
     /**
@@ -102,6 +105,7 @@ final class GatewayContext implements RpcContext {
             throw Gateway.tooLarge(request.length(), bytesMax);
         }
         count(RequestBytes.of(method.getService().getFullName() + "/" + method.getName(), request));
+        converted = true;
         return request;
     }
 
@@ -116,7 +120,7 @@ final class GatewayContext implements RpcContext {
 
     /** Continues to count the request of a client that has left, until the handler answers. */
     void abandon() {
-        if (claim != null) {
+        if (claim != null && converted) {
             claim.abandon(RequestBytes.CALL_BYTES);
         }
     }

@@ -52,6 +52,21 @@ final class ClientMemoryTest {
     }
 
     @Test
+    void aStrangerWhoLeavesItsCallsGetsNoMoreUntilTheyHaveEnded() {
+        var part = memory.part(new EmbeddedChannel());
+        var claims = new ArrayList<ClientMemory.Claim>();
+        while (claims.size() < 10_000 && part.use(1_000)) {
+            part.use(-1_000);
+            claims.add(part.claim());
+            claims.get(claims.size() - 1).abandon(1_000);
+        }
+        assertThat(pool.used()).isBetween(2L * MIB, 2L * MIB + 1_000);
+
+        claims.forEach(ClientMemory.Claim::close);
+        assertThat(part.use(1_000)).isTrue();
+    }
+
+    @Test
     void aClaimOutlastsItsConnection() {
         var connection = new EmbeddedChannel();
         var part = memory.part(connection);
