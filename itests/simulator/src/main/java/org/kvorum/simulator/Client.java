@@ -266,7 +266,7 @@ final class Client {
     /** Sends a request that is not part of the history. */
     private void aside(Member member) {
         switch (dice.below(4)) {
-            case 0 -> home.defragment(Caller.process());
+            case 0 -> home.defragment();
             case 1 -> {
                 var unused = member.leaseTimeToLive(lease(), dice.chance(0.5), Caller.process());
             }

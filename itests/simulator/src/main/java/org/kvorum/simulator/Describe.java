@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import org.kvorum.api.auth.Caller;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 
@@ -19,8 +18,7 @@ final class Describe {
         }
         if (message instanceof Message.InstallSnapshot install) {
             return "snapshot t" + install.term() + " up to "
-                    + install.snapshot(Caller.process()).index() + "/t"
-                    + install.snapshot(Caller.process()).term();
+                    + install.snapshot().index() + "/t" + install.snapshot().term();
         }
         return message.toString();
     }

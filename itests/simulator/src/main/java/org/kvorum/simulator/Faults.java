@@ -256,7 +256,7 @@ final class Faults {
                 machine.member().ifPresent(dice.chance(0.6) ? reader::readBackup : reader::readKeys);
             }
             case BURST -> machine.member().ifPresent(this::burst);
-            case ENGINE_SWITCH -> machine.switchEngine(Caller.process());
+            case ENGINE_SWITCH -> machine.switchEngine();
         }
     }
 

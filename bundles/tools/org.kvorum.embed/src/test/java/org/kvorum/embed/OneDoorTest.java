@@ -295,7 +295,7 @@ final class OneDoorTest {
         var descriptor = DESCRIPTORS.get(method.path());
         // The health service takes empty messages, and its answers are not looked at.
         var request = DynamicMessage.newBuilder(descriptor == null ? Empty.getDescriptor() : descriptor.getInputType());
-        JsonFormat.parser().merge(json, request);
+        JsonFormat.parser().ignoringUnknownFields().merge(json, request);
         var response = DynamicMessage.getDefaultInstance(
                 descriptor == null ? Empty.getDescriptor() : descriptor.getOutputType());
         var call = channel.newCall(
