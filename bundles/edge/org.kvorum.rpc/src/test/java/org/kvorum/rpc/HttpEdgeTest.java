@@ -420,7 +420,7 @@ final class HttpEdgeTest {
         var head = "GET /health HTTP/1.1\r\nHost: a\r\nConnection: close\r\nCookie: ";
 
         assertThat(raw(head + "a".repeat(20_000) + "\r\n\r\n")).startsWith("HTTP/1.1 200 OK\r\n");
-        assertThat(raw(head + "a".repeat(1 << 20))).startsWith("HTTP/1.1 431 ");
+        assertThat(raw(head + "a".repeat((1 << 20) + 4096))).startsWith("HTTP/1.1 431 ");
     }
 
     @Test

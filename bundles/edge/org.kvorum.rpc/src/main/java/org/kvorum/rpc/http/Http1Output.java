@@ -9,11 +9,13 @@ import io.netty.handler.codec.http.HttpResponse;
 /**
  * A response over HTTP/1.1, for which the connection is reserved.
  *
+ * @param begun called before each part of the response
  * @param answered called after the response, if the connection stays open
  */
-record Http1Output(ChannelHandlerContext ctx, Runnable answered) implements HttpOutput {
+record Http1Output(ChannelHandlerContext ctx, Runnable begun, Runnable answered) implements HttpOutput {
     @Override
     public void write(HttpObject next) {
+        begun.run();
         var unused = next instanceof HttpResponse
                 ? ctx.write(next, ctx.voidPromise())
                 : ctx.writeAndFlush(next, ctx.voidPromise());
@@ -21,6 +23,7 @@ record Http1Output(ChannelHandlerContext ctx, Runnable answered) implements Http
 
     @Override
     public void end(HttpObject last, boolean keepAlive) {
+        begun.run();
         var unused =
                 ctx.writeAndFlush(last).addListener(keepAlive ? done -> answered.run() : ChannelFutureListener.CLOSE);
     }

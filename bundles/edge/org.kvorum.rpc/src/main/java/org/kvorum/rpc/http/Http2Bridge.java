@@ -25,7 +25,7 @@ import org.kvorum.rpc.http2.WebExchange;
 
 /** Serves one request over HTTP/2. Converts the request and its response, so that the handlers for HTTP/1.1 need no changes. */
 final class Http2Bridge implements CallEvents, HttpOutput {
-    /** A response may repeat the path in a header, and all headers must fit into one frame. */
+    /** A response may repeat the path in a header, and no window limits headers. */
     private static final int PATH_CHARS_MAX = 8 * 1024;
 
     /** HTTP/2 has other means for the same purpose, and forbids these headers. */
@@ -69,12 +69,15 @@ final class Http2Bridge implements CallEvents, HttpOutput {
     private static HttpHeaders headers(Map<String, String> given) {
         var headers = new DefaultHttpHeaders();
         given.forEach((name, value) -> {
-            if (name.equals(":authority")) {
-                headers.set(HttpHeaderNames.HOST, value);
-            } else if (!name.startsWith(":") && !OF_HTTP_1.contains(name)) {
-                headers.set(name, value);
+            // The names differ, and set() would search all earlier ones.
+            if (!name.startsWith(":")) {
+                headers.add(name, value);
             }
         });
+        var authority = given.get(":authority");
+        if (authority != null) {
+            headers.set(HttpHeaderNames.HOST, authority);
+        }
         return headers;
     }
 

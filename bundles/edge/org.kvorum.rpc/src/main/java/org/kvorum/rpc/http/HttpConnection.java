@@ -1,32 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.TooLongHttpHeaderException;
-import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.net.HttpSide;
+import org.kvorum.sockets.BadRequest;
+import org.kvorum.sockets.ConnectionFailures;
+import org.kvorum.sockets.RequestDecoder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves the requests of one connection, one after the other. Runs on the connection's event loop. */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final int HELD_MAX = 64;
 
     private final HttpRouter router;
@@ -42,6 +48,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** How much memory the received parts of the current request use. */
     private int used;
 
+    private int headBytes;
+
+    /** Whether a part of the answer to the current request is written. */
+    private volatile boolean answering;
+
+    /** Whether the current request is the last one, so that later ones must have no effect. */
+    private boolean last;
+
+    private boolean takingHeld;
+
     HttpConnection(HttpRouter router, ClientMemory.Part memory) {
         this.router = router;
         this.memory = memory;
@@ -49,11 +65,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /** Returns a handler that takes the place of this one, with another router. */
     HttpConnection successor(HttpRouter next) {
+        last = true;
+        bodyComplete = true;
+        headBytes = 0;
+        var unused = use(0);
         return new HttpConnection(next, memory);
     }
 
-    /** Returns {@code false} if there is not enough memory. */
-    private boolean use(int bytes) {
+    /** Counts memory of the decoder. Returns {@code false} if there is not enough. */
+    boolean reserve(int change) {
+        return memory.use(change);
+    }
+
+    /** Counts the head and so many bytes of the body. Returns {@code false} if there is not enough memory. */
+    private boolean use(int bodyBytes) {
+        int bytes = headBytes + bodyBytes;
         if (!memory.use(bytes - used)) {
             return false;
         }
@@ -63,13 +89,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (body != null && bodyComplete) {
-            // The next request has arrived while this one is being answered.
-            held.add(message);
+        if (!ctx.channel().isOpen() || (last && bodyComplete)) {
+            ReferenceCountUtil.release(message);
+        } else if (body == null || !bodyComplete) {
+            take(ctx, message);
+        } else if (memory.use(RequestDecoder.bytes(message))) {
+            // The next request has arrived while this one is being answered. A part must not keep the whole buffer of
+            // its read.
+            held.add(message instanceof HttpContent part ? copied(part) : message);
             regulate(ctx);
-            return;
+        } else {
+            ReferenceCountUtil.release(message);
+            close(ctx);
         }
-        take(ctx, message);
+    }
+
+    private static HttpContent copied(HttpContent part) {
+        var copy = part.replace(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(part.content())));
+        part.release();
+        return copy;
     }
 
     @Override
@@ -123,6 +161,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // The connection is broken or contains invalid data: no answer is possible.
+        if (!ConnectionFailures.include(cause) && !(cause instanceof DecoderException)) {
+            LOG.warn("a connection of a client is closed after an error", cause);
+        }
         close(ctx);
     }
 
@@ -131,45 +172,52 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Answers a malformed request and closes the connection, because the start of the next request is unknown. */
-    private static void refuse(ChannelHandlerContext ctx, Throwable cause) {
-        var status = HttpResponseStatus.BAD_REQUEST;
-        if (cause instanceof TooLongHttpHeaderException) {
-            status = HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
-        } else if (cause instanceof TooLongHttpLineException) {
-            status = HttpResponseStatus.REQUEST_URI_TOO_LONG;
+    private void refuse(ChannelHandlerContext ctx, FullHttpResponse answer) {
+        last = true;
+        bodyComplete = true;
+        var unused = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        var open = body;
+        body = null;
+        if (open != null) {
+            open.gone();
         }
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(status + "\n", StandardCharsets.US_ASCII));
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
-                .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
-        HttpUtil.setKeepAlive(response, false);
-        var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    private void begin(ChannelHandlerContext ctx, HttpRequest request) {
+        headBytes = RequestDecoder.bytes(request);
+        if (!use(0)) {
+            refuse(ctx, new BadRequest(503, ClientMemory.USED_UP).answer());
+            return;
+        }
+        HttpExchange exchange;
+        try {
+            exchange = new HttpExchange(
+                    ctx.channel(), request, new Http1Output(ctx, () -> answering = true, () -> answered(ctx)));
+        } catch (IllegalArgumentException e) {
+            refuse(ctx, new BadRequest(400, "").answer());
+            return;
+        }
+        bodyComplete = false;
+        last = !HttpUtil.isKeepAlive(request);
+        if (HttpUtil.is100ContinueExpected(request)) {
+            var unused =
+                    ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+        body = router.open(exchange);
     }
 
     private void take(ChannelHandlerContext ctx, Object message) {
         try {
-            if (message instanceof HttpRequest request) {
-                if (request.decoderResult().isFailure()) {
-                    refuse(ctx, request.decoderResult().cause());
-                    return;
+            if (message instanceof BadRequest bad) {
+                // A client of HTTP/2 with a wrong preface would take the text of an answer for a frame.
+                if (answering || (bad.isOtherProtocol() && ctx.pipeline().get(SslHandler.class) == null)) {
+                    close(ctx);
+                } else {
+                    refuse(ctx, bad.answer());
                 }
-                HttpExchange exchange;
-                try {
-                    exchange = new HttpExchange(ctx.channel(), request, new Http1Output(ctx, () -> answered(ctx)));
-                } catch (IllegalArgumentException e) {
-                    refuse(ctx, e);
-                    return;
-                }
-                bodyComplete = false;
-                body = router.open(exchange);
-            }
-            if (message instanceof HttpContent broken && broken.decoderResult().isFailure()) {
-                // The body is malformed, so the start of the next request is unknown.
-                close(ctx);
-                return;
-            }
-            if (message instanceof HttpContent content && body != null) {
+            } else if (message instanceof HttpRequest request) {
+                begin(ctx, request);
+            } else if (message instanceof HttpContent content && body != null) {
                 var buffer = content.content();
                 if (buffer.isReadable()) {
                     var bytes = new byte[buffer.readableBytes()];
@@ -200,14 +248,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         answeredEarly = false;
+        answering = false;
         body = null;
-        while (body == null || !bodyComplete) {
-            var next = held.poll();
-            if (next == null) {
-                break;
-            }
+        headBytes = 0;
+        var unused = use(0);
+        if (takingHeld) {
+            // A held request was answered at once. The loop below takes the next one, so that the stack does not grow.
+            return;
+        }
+        takingHeld = true;
+        while (!held.isEmpty() && (body == null || !bodyComplete) && !(last && bodyComplete)) {
+            var next = held.remove();
+            unused = memory.use(-RequestDecoder.bytes(next));
             take(ctx, next);
         }
+        takingHeld = false;
         if (ending) {
             closeUnlessAnswering(ctx);
         }

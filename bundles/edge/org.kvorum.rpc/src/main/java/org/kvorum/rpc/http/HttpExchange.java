@@ -17,7 +17,6 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
@@ -53,13 +52,16 @@ final class HttpExchange {
      */
     HttpExchange(Channel connection, HttpRequest request, HttpOutput output) {
         var target = request.uri();
-        if (target.startsWith("/") || target.equals("*")) {
+        if (target.startsWith("/") || (target.equals("*") && request.method().equals(HttpMethod.OPTIONS))) {
             this.uri = new QueryStringDecoder(target);
             this.host = request.headers().get(HttpHeaderNames.HOST, "");
         } else {
             // The absolute form, which is for proxies, but which every
             // server must accept. Its host overrides the Host header.
-            var whole = URI.create(target);
+            var whole = URI.create(request.method().equals(HttpMethod.CONNECT) ? "http://" + target : target);
+            if (!whole.isAbsolute()) {
+                throw new IllegalArgumentException("the target is neither a path nor a URL");
+            }
             this.uri = new QueryStringDecoder(whole);
             this.host = whole.getRawAuthority() == null ? "" : whole.getRawAuthority();
         }
@@ -151,15 +153,17 @@ final class HttpExchange {
         var response = new DefaultFullHttpResponse(version(), HttpResponseStatus.valueOf(status), content);
         prepare(response, contentType);
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length());
-        output.end(
-                request.method().equals(HttpMethod.HEAD) ? response.replace(Unpooled.EMPTY_BUFFER) : response,
-                keepAlive);
+        output.end(isHead() ? response.replace(Unpooled.EMPTY_BUFFER) : response, keepAlive);
+    }
+
+    private boolean isHead() {
+        return request.method().equals(HttpMethod.HEAD);
     }
 
     /** Starts a response that is sent in parts. */
     void begin(int status, String contentType) {
         var response = new DefaultHttpResponse(version(), HttpResponseStatus.valueOf(status));
-        boolean chunked = !version().equals(HttpVersion.HTTP_1_0);
+        boolean chunked = !version().equals(HttpVersion.HTTP_1_0) && !isHead();
         // For older clients, the end of the connection marks the end of the response.
         keepAlive &= chunked;
         prepare(response, contentType);
@@ -170,7 +174,7 @@ final class HttpExchange {
     /** Sends a part at once. */
     void part(Bytes bytes) {
         var content = Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length());
-        output.write(new DefaultHttpContent(content));
+        output.write(new DefaultHttpContent(isHead() ? Unpooled.EMPTY_BUFFER : content));
     }
 
     /** Ends a response that was sent in parts. */
@@ -180,9 +184,11 @@ final class HttpExchange {
 
     /** Upgrades the connection to a WebSocket, over which the router serves a stream. Answers with an error if the request is invalid. */
     void becomeWebSocket(HttpRouter router, int frameBytesMax) {
-        try {
+        if (!method().equals("GET")) {
+            text(405, "Method Not Allowed\n");
+        } else if (WebSocketBridge.isValid(request.headers())) {
             WebSocketBridge.open(connection.pipeline().context(HttpConnection.class), request, router, frameBytesMax);
-        } catch (WebSocketHandshakeException e) {
+        } else {
             header(HttpHeaderNames.SEC_WEBSOCKET_VERSION, WebSocketVersion.V13.toHttpHeaderValue());
             text(400, "Bad Request\n");
         }

@@ -3,15 +3,14 @@ package org.kvorum.rpc.http;
 
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.SslHandler;
 import java.time.InstantSource;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.WebExchange;
 import org.kvorum.rpc.net.HttpSide;
+import org.kvorum.sockets.RequestDecoder;
 
 /** Serves the requests that are not for gRPC, with the same handlers over HTTP/1.1 and HTTP/2. */
 final class HttpServer implements HttpSide {
@@ -23,7 +22,14 @@ final class HttpServer implements HttpSide {
     private final ClientMemory memory;
 
     HttpServer(HttpRouter router, InstantSource clock, ClientMemory memory) {
-        this.router = router;
+        this.router = exchange -> {
+            if (!exchange.rawPath().equals("*")) {
+                return router.open(exchange);
+            }
+            // OPTIONS asks about the server as a whole.
+            exchange.empty(200);
+            return HttpBody.IGNORED;
+        };
         this.clock = clock;
         this.memory = memory;
     }
@@ -39,18 +45,11 @@ final class HttpServer implements HttpSide {
         if (pipeline.get(SslHandler.class) == null) {
             pipeline.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         }
+        var connection = new HttpConnection(router, memory.part(pipeline.channel()));
         // Each handler is added directly after the same one, so the last one added is the first.
-        pipeline.addAfter(after, null, new HttpConnection(router, memory.part(pipeline.channel())));
+        pipeline.addAfter(after, null, connection);
         pipeline.addAfter(after, null, new DateStamp(clock));
-        pipeline.addAfter(after, null, new HttpServerExpectContinueHandler());
-        pipeline.addAfter(
-                after,
-                null,
-                new HttpServerCodec(new HttpDecoderConfig()
-                        .setMaxInitialLineLength(HEAD_BYTES_MAX)
-                        .setMaxHeaderSize(HEAD_BYTES_MAX)
-                        // Shell scripts may end lines with only a line feed.
-                        .setStrictLineParsing(false)
-                        .setAllowDuplicateContentLengths(true)));
+        pipeline.addAfter(after, null, new HttpResponseEncoder());
+        pipeline.addAfter(after, null, new RequestDecoder(HEAD_BYTES_MAX, connection::reserve));
     }
 }

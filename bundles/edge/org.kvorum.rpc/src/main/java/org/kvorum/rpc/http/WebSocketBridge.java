@@ -2,14 +2,12 @@
 package org.kvorum.rpc.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -18,6 +16,8 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
@@ -25,13 +25,19 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
-import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.regex.Pattern;
+import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.sockets.RequestDecoder;
 
 /**
  * Serves a stream of the gateway over a WebSocket. Converts received frames to the body of a POST request, and each message of the response to a frame, so that
@@ -40,11 +46,12 @@ import io.netty.util.ReferenceCountUtil;
 final class WebSocketBridge extends ChannelDuplexHandler {
     private static final String BEARER = "Bearer";
 
-    private final WebSocketServerHandshaker handshaker;
+    /** The constant of the handshake (RFC 6455, section 1.3). */
+    private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-    private WebSocketBridge(WebSocketServerHandshaker handshaker) {
-        this.handshaker = handshaker;
-    }
+    private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
+
+    private WebSocketBridge() {}
 
     /** Returns whether the request asks for a WebSocket. */
     static boolean isWanted(HttpHeaders headers) {
@@ -52,39 +59,77 @@ final class WebSocketBridge extends ChannelDuplexHandler {
                 && headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true);
     }
 
-    /**
-     * Upgrades the connection of the request to a WebSocket. The router then serves its data.
-     *
-     * @throws WebSocketHandshakeException if the request is invalid; it was not answered then
-     */
+    /** Returns whether the request for a WebSocket has a key, and the only version that there is. */
+    static boolean isValid(HttpHeaders headers) {
+        return headers.containsValue(HttpHeaderNames.SEC_WEBSOCKET_VERSION, "13", false)
+                && KEY.matcher(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY, ""))
+                        .matches();
+    }
+
+    /** Upgrades the connection of a valid request to a WebSocket. The router then serves its data. */
     static void open(ChannelHandlerContext ctx, HttpRequest request, HttpRouter router, int frameBytesMax) {
-        var config = WebSocketDecoderConfig.newBuilder()
-                .maxFramePayloadLength(frameBytesMax)
-                .build();
-        var handshaker = new WebSocketServerHandshakerFactory(request.uri(), BEARER, config).newHandshaker(request);
-        if (handshaker == null) {
-            throw new WebSocketHandshakeException("unsupported version");
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS);
+        response.headers()
+                .set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET)
+                .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
+                .set(
+                        HttpHeaderNames.SEC_WEBSOCKET_ACCEPT,
+                        proof(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
+        if (request.headers().containsValue(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER, false)) {
+            response.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER);
         }
-        var head = new DefaultFullHttpRequest(
-                request.protocolVersion(),
-                request.method(),
-                request.uri(),
-                Unpooled.EMPTY_BUFFER,
-                request.headers(),
-                new DefaultHttpHeaders());
-        var unused = handshaker
-                .handshake(ctx, head, new DefaultHttpHeaders(), ctx.newPromise())
-                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
-                .addListener(done -> {
-                    if (done.isSuccess()) {
-                        var bridge = new WebSocketBridge(handshaker);
-                        var pipeline = ctx.pipeline();
-                        pipeline.addAfter(ctx.name(), null, ((HttpConnection) ctx.handler()).successor(router));
-                        pipeline.addAfter(ctx.name(), null, bridge);
-                        pipeline.remove(ctx.name());
-                        pipeline.context(bridge).fireChannelRead(post(request));
-                    }
-                });
+        var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        if (!ctx.channel().isOpen()) {
+            return;
+        }
+        var pipeline = ctx.pipeline();
+        var successor = ((HttpConnection) ctx.handler()).successor(router);
+        var bridge = new WebSocketBridge();
+        pipeline.replace(HttpResponseEncoder.class, null, new WebSocket13FrameEncoder(false));
+        pipeline.addAfter(ctx.name(), null, successor);
+        pipeline.addAfter(ctx.name(), null, bridge);
+        pipeline.addAfter(ctx.name(), null, new CountedFrames(frameBytesMax, successor));
+        pipeline.remove(ctx.name());
+        pipeline.remove(RequestDecoder.class);
+        pipeline.context(bridge).fireChannelRead(post(request));
+    }
+
+    private static String proof(String key) {
+        try {
+            var hash = MessageDigest.getInstance("SHA-1").digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
+            return Base64.getEncoder().encodeToString(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JVM has SHA-1", e);
+        }
+    }
+
+    /** Counts the memory for a frame that has not arrived completely. */
+    private static final class CountedFrames extends WebSocket13FrameDecoder {
+        private final HttpConnection connection;
+        private int used;
+
+        CountedFrames(int frameBytesMax, HttpConnection connection) {
+            super(WebSocketDecoderConfig.newBuilder()
+                    .maxFramePayloadLength(frameBytesMax)
+                    .build());
+            this.connection = connection;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+            super.channelRead(ctx, message);
+            if (!ctx.channel().isOpen()) {
+                return;
+            }
+            int now = internalBuffer().capacity();
+            if (connection.reserve(now - used)) {
+                used = now;
+            } else {
+                var unused = ctx.writeAndFlush(
+                        new CloseWebSocketFrame(WebSocketCloseStatus.TRY_AGAIN_LATER, ClientMemory.USED_UP));
+                unused = ctx.close();
+            }
+        }
     }
 
     private static HttpRequest post(HttpRequest request) {
@@ -93,7 +138,7 @@ final class WebSocketBridge extends ChannelDuplexHandler {
                 HttpMethod.POST,
                 request.uri(),
                 request.headers().copy());
-        post.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        post.headers().remove(HttpHeaderNames.EXPECT).set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         var token = token(request.headers());
         if (!token.isEmpty()) {
             post.headers().set(HttpHeaderNames.AUTHORIZATION, BEARER + " " + token);
@@ -115,7 +160,7 @@ final class WebSocketBridge extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof CloseWebSocketFrame close) {
-            var unused = handshaker.close(ctx, close);
+            var unused = ctx.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
         } else if (message instanceof PingWebSocketFrame ping) {
             var unused = ctx.writeAndFlush(new PongWebSocketFrame(ping.content()));
         } else if (message instanceof WebSocketFrame frame && !(message instanceof PongWebSocketFrame)) {

@@ -10,11 +10,10 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -25,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.sockets.BadRequest;
 import org.kvorum.sockets.ConnectionFailures;
 import org.kvorum.transport.peer.StreamOutlet;
 import org.slf4j.Logger;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** A connection to the peer port. It has requests one after the other, or a single one that is answered with a stream. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
-final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
+final class PeerConnection extends SimpleChannelInboundHandler<Object> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final long LINGER_SECONDS = 5;
     private static final int SMALL_BYTES = 32 * 1024;
@@ -57,9 +57,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     @Override
-    protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
-        if (part.decoderResult().isFailure()) {
-            refuseGarbage(context);
+    protected void channelRead0(ChannelHandlerContext context, Object part) {
+        if (part instanceof BadRequest bad) {
+            if (outlet == null) {
+                context.writeAndFlush(bad.answer()).addListener(ChannelFutureListener.CLOSE);
+            } else {
+                context.close();
+            }
             return;
         }
         if (part instanceof HttpRequest request) {
@@ -83,12 +87,6 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
         var begun = new Turn(context.channel(), request);
         turn = begun;
         begun.body = router.apply(begun);
-    }
-
-    private static void refuseGarbage(ChannelHandlerContext context) {
-        var response = HttpAnswers.text(400, "400 Bad Request");
-        response.headers().set(HttpHeaderNames.CONNECTION, "close");
-        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
@@ -200,6 +198,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             if (!keep) {
                 response.headers().set(HttpHeaderNames.CONNECTION, "close");
             }
+            if (is("HEAD")) {
+                response.content().clear();
+            }
             channel.writeAndFlush(response);
             if (!keep) {
                 // Do not close at once: with unread bytes, the peer could lose the answer.
@@ -216,10 +217,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<HttpObject> {
             }
             outlet = to;
             channel.writeAndFlush(head);
-            var codec = channel.pipeline().get(HttpServerCodec.class);
-            if (codec != null) {
+            if (channel.pipeline().get(HttpResponseEncoder.class) != null) {
                 // the outlet encodes its chunks itself
-                codec.removeOutboundHandler();
+                channel.pipeline().remove(HttpResponseEncoder.class);
             }
             to.attach(channel);
         }

@@ -5,8 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import org.kvorum.api.env.Origin;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.sockets.Admission;
 import org.kvorum.sockets.ListenFailure;
+import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.SocketFile;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerUrl;
@@ -29,7 +29,6 @@ import org.kvorum.transport.peer.Local;
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class PeerPort implements AutoCloseable {
     private static final long REQUEST_SECONDS = 300;
-    private static final int CHUNK_BYTES_MAX = 256 << 10;
 
     /** Peers send a few short headers. Each connection may keep this much in memory. */
     private static final int HEADER_BYTES_MAX = 16 << 10;
@@ -112,9 +111,8 @@ public final class PeerPort implements AutoCloseable {
                 connections.add(channel);
                 channel.pipeline()
                         .addLast(
-                                new HttpServerCodec(new HttpDecoderConfig()
-                                        .setMaxChunkSize(CHUNK_BYTES_MAX)
-                                        .setMaxHeaderSize(HEADER_BYTES_MAX)),
+                                new RequestDecoder(HEADER_BYTES_MAX, bytes -> true),
+                                new HttpResponseEncoder(),
                                 new ReceivingTimeout(REQUEST_SECONDS),
                                 new PeerConnection(
                                         exchange -> router.apply(exchange),
