@@ -92,7 +92,9 @@ final class FrameInput {
 
     private void makeRoom(int length) {
         if (end + length > array.length) {
-            if (position > 0) {
+            // Move no more bytes than that frees; otherwise, a reader that takes a few at a time would move all of them
+            // each time.
+            if (position > 0 && position >= remaining()) {
                 System.arraycopy(array, position, array, 0, remaining());
                 end -= position;
                 position = 0;

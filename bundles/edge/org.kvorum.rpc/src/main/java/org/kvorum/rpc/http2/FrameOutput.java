@@ -65,6 +65,13 @@ final class FrameOutput {
         header(start, length - start - Frames.HEADER_BYTES, type, flags, stream);
     }
 
+    /** Removes the frame that was begun at {@code start}, and returns its content. */
+    byte[] removeFrame(int start) {
+        var content = Arrays.copyOfRange(array, start + Frames.HEADER_BYTES, length);
+        length = start;
+        return content;
+    }
+
     /** Writes the header of a frame whose content follows. */
     void frame(int contentLength, int type, int flags, int stream) {
         header(beginFrame(), contentLength, type, flags, stream);

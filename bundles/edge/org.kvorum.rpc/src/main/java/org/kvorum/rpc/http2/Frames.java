@@ -19,6 +19,7 @@ final class Frames {
             CONTINUATION = 0x9;
     static final int END_STREAM = 0x1, ACK = 0x1, END_HEADERS = 0x4, PADDED = 0x8, PRIORITIZED = 0x20;
     static final int SETTING_TABLE_BYTES = 0x1,
+            SETTING_PUSH = 0x2,
             SETTING_STREAMS_MAX = 0x3,
             SETTING_WINDOW_BYTES = 0x4,
             SETTING_FRAME_BYTES_MAX = 0x5,
@@ -29,7 +30,7 @@ final class Frames {
     static final int DEFAULT_WINDOW_BYTES = 65_535, DEFAULT_FRAME_BYTES_MAX = 16_384;
 
     static final int FRAME_BYTES_MAX = (1 << 24) - 1;
-    static final int PING_BYTES = 8;
+    static final int PING_BYTES = 8, PRIORITY_BYTES = 5, GOAWAY_BYTES_MIN = 8;
 
     /** The first bytes of each client. */
     static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -18,6 +18,12 @@ final class HeaderReader {
     /** There cannot be more fields in the table, because each counts for at least 32 bytes. */
     private static final int TABLE_FIELDS_MAX = TABLE_BYTES_MAX / 32;
 
+    /**
+     * One byte can name a field of 4 KiB, again and again. A request may name the whole table twice; beyond that, each of its bytes may stand for this many, which is
+     * twice the largest static field.
+     */
+    private static final int EXPANSION_MAX = 128;
+
     private static final int KEPT_BYTES_MAX = 64;
     private static final int KEPT = 4;
 
@@ -33,7 +39,6 @@ final class HeaderReader {
 
     private final int headBytesMax;
     private final @Nullable HeaderField[] table = new @Nullable HeaderField[TABLE_FIELDS_MAX];
-    private final List<HeaderField> fields = new ArrayList<>();
     private final byte[][] keptBlocks = new byte[KEPT][];
     private final @Nullable RequestHead[] keptHeads = new @Nullable RequestHead[KEPT];
     private int kept;
@@ -81,9 +86,7 @@ final class HeaderReader {
             in.position(in.position() - length);
         }
         int before = changes;
-        readFields(in, in.position() + length);
-        var head = new RequestHead(fields);
-        fields.clear();
+        var head = new RequestHead(readFields(in, length));
         if (block != null && changes == before && kept < KEPT) {
             keptBlocks[kept] = block;
             keptHeads[kept++] = head;
@@ -112,7 +115,10 @@ final class HeaderReader {
         return true;
     }
 
-    private void readFields(FrameInput in, int end) throws Http2Error {
+    private List<HeaderField> readFields(FrameInput in, int length) throws Http2Error {
+        int end = in.position() + length;
+        long bytesMax = Math.min(headBytesMax, 2 * TABLE_BYTES_MAX + (long) EXPANSION_MAX * length);
+        var fields = new ArrayList<HeaderField>();
         int bytes = 0;
         while (in.position() < end) {
             int first = in.u8();
@@ -123,6 +129,9 @@ final class HeaderReader {
                 field = literal(in, end, integer(in, end, first, 6));
                 add(field);
             } else if ((first & 0x20) != 0) {
+                if (bytes > 0) {
+                    throw new Http2Error(Http2Error.COMPRESSION, "the table for headers is resized after a field");
+                }
                 resize(integer(in, end, first, 5));
                 continue;
             } else {
@@ -130,11 +139,12 @@ final class HeaderReader {
             }
             fields.add(field);
             bytes += field.bytes();
-            if (bytes > headBytesMax) {
+            if (bytes > bytesMax) {
                 throw new Http2Error(
-                        Http2Error.ENHANCE_YOUR_CALM, "the headers are larger than " + headBytesMax + " bytes");
+                        Http2Error.ENHANCE_YOUR_CALM, "the headers are larger than " + bytesMax + " bytes");
             }
         }
+        return fields;
     }
 
     private HeaderField literal(FrameInput in, int end, int nameIndex) throws Http2Error {

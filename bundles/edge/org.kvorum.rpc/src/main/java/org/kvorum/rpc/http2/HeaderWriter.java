@@ -93,7 +93,15 @@ final class HeaderWriter {
         out.u8(0x08);
         string(out, ascii(Integer.toString(head.status())));
         head.headers().forEach((name, value) -> literal(out, ascii(name), value.getBytes(StandardCharsets.UTF_8)));
-        out.endFrame(start, Frames.HEADERS, Frames.END_HEADERS | (ends ? Frames.END_STREAM : 0), stream);
+        // A response may repeat long parts of its request, so its head may need several frames.
+        var block = out.removeFrame(start);
+        for (int at = 0; at < block.length; at += Frames.DEFAULT_FRAME_BYTES_MAX) {
+            int length = Math.min(block.length - at, Frames.DEFAULT_FRAME_BYTES_MAX);
+            int flags =
+                    (at + length == block.length ? Frames.END_HEADERS : 0) | (at == 0 && ends ? Frames.END_STREAM : 0);
+            out.frame(length, at == 0 ? Frames.HEADERS : Frames.CONTINUATION, flags, stream);
+            out.bytes(block, at, length);
+        }
     }
 
     private void type(FrameOutput out) {

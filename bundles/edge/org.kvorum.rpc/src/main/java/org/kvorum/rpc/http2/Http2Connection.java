@@ -8,13 +8,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.collection.IntObjectHashMap;
-import io.netty.util.collection.IntObjectMap;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +53,6 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** A client that causes so much output without reading it is disconnected. */
     private static final long UNREAD_BYTES_MAX = 8L << 20;
 
-    private static final int WAITING_STREAMS_MAX = 100_000;
-
     /** How long a client may take to end a call itself after its deadline. */
     private static final long OVERDUE_NANOS = 2_000_000_000L;
 
@@ -64,13 +65,23 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private final PingGuard pings;
     private final HeaderReader requestHeads = new HeaderReader(HEAD_BYTES_MAX);
     private final HeaderWriter responseHeads = new HeaderWriter();
-    private final IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
+
+    /** The client chooses the keys. This kind of map stays fast if they collide. */
+    private final Map<Integer, Http2Stream> streams = new HashMap<>();
 
     /** The streams with output that can be written now. */
     private final ArrayDeque<Http2Stream> ready = new ArrayDeque<>();
 
     /** The streams whose output waits until the connection can take more. */
-    private final ArrayDeque<Http2Stream> waiting = new ArrayDeque<>();
+    private final Set<Http2Stream> waiting = new LinkedHashSet<>();
+
+    /** The streams whose output waits for their own window. The first one is the first that a larger initial window lets continue. */
+    private final TreeSet<Http2Stream> stalled =
+            new TreeSet<>((a, b) -> a.credit == b.credit ? a.id - b.id : Long.compare(b.credit, a.credit));
+
+    /** The calls with a deadline, the earliest first. */
+    private final TreeSet<Http2Stream> limited = new TreeSet<>((a, b) ->
+            a.deadlineNanos == b.deadlineNanos ? a.id - b.id : Long.signum(a.deadlineNanos - b.deadlineNanos));
 
     private final Runnable takeSubmitted = this::takeSubmitted;
     private final Object submission = new Object();
@@ -91,6 +102,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private long countedUnreadBytes;
 
     private boolean greeted;
+    private boolean hasSettings;
     private volatile boolean reading;
     private boolean writing;
     private boolean flushNeeded;
@@ -102,6 +114,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private boolean headEndsStream;
 
     private int lastStream;
+
+    /** The highest stream that the server has ended before the client did. Frames may still be on their way for it, and for lower ones. */
+    private int lastCutOff;
+
     private long window = Frames.DEFAULT_WINDOW_BYTES;
     private long streamWindow = Frames.DEFAULT_WINDOW_BYTES;
     private int frameBytesMax = Frames.DEFAULT_FRAME_BYTES_MAX;
@@ -193,11 +209,32 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Ends a stream at once, without the rest of its output. Any thread. */
     void abort(Http2Stream call) {
         execute(() -> {
-            if (streams.remove(call.id) != null) {
-                Frames.reset(buffers.output, call.id, Http2Error.INTERNAL);
-                call.cancel();
+            if (streams.containsKey(call.id)) {
+                reset(call, Http2Error.INTERNAL);
             }
         });
+    }
+
+    private void reset(Http2Stream call, int code) {
+        remove(call);
+        cutOff(call.id, code);
+        call.cancel();
+    }
+
+    private void cutOff(int stream, int code) {
+        lastCutOff = Math.max(lastCutOff, stream);
+        Frames.reset(buffers.output, stream, code);
+    }
+
+    private void remove(Http2Stream call) {
+        streams.remove(call.id);
+        if (call.deadlineNanos != 0) {
+            limited.remove(call);
+        }
+        if (call.queued && !(waiting.isEmpty() && stalled.isEmpty())) {
+            waiting.remove(call);
+            stalled.remove(call);
+        }
     }
 
     void windowUpdate(int stream, int bytes) {
@@ -224,11 +261,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
         var greeting = buffers.output;
-        boolean limited = 0 < limits.concurrentStreamsMax() && limits.concurrentStreamsMax() < Integer.MAX_VALUE;
-        greeting.frame((limited ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
+        boolean hasLimit = 0 < limits.concurrentStreamsMax() && limits.concurrentStreamsMax() < Integer.MAX_VALUE;
+        greeting.frame((hasLimit ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
         Frames.setting(greeting, Frames.SETTING_WINDOW_BYTES, STREAM_WINDOW_BYTES);
         Frames.setting(greeting, Frames.SETTING_HEAD_BYTES_MAX, HEAD_BYTES_MAX);
-        if (limited) {
+        if (hasLimit) {
             Frames.setting(greeting, Frames.SETTING_STREAMS_MAX, (int) limits.concurrentStreamsMax());
         }
         windowUpdate(0, CONNECTION_WINDOW_BYTES - Frames.DEFAULT_WINDOW_BYTES);
@@ -287,7 +324,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         lastReadNanos = ticker.nanos();
         pinged = false;
         takeSubmitted();
-        if (ctx.channel().bytesBeforeWritable() > UNREAD_BYTES_MAX || waiting.size() > WAITING_STREAMS_MAX) {
+        if (ctx.channel().bytesBeforeWritable() > UNREAD_BYTES_MAX) {
             disconnect(new Http2Error(Http2Error.ENHANCE_YOUR_CALM, "the client does not read its responses"));
         }
     }
@@ -295,7 +332,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
-            writeWaiting();
+            writeReady();
         }
     }
 
@@ -306,6 +343,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         cancel(deadlineTimer);
         var left = new ArrayList<>(streams.values());
         streams.clear();
+        waiting.clear();
+        stalled.clear();
+        limited.clear();
         left.forEach(Http2Stream::cancel);
         memory.close();
     }
@@ -373,14 +413,15 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void read(FrameInput in) throws Http2Error {
         if (!greeted) {
-            if (in.remaining() < Frames.PREFACE.length) {
-                return;
-            }
-            for (byte expectedByte : Frames.PREFACE) {
-                if ((byte) in.u8() != expectedByte) {
+            for (int i = 0; i < Math.min(in.remaining(), Frames.PREFACE.length); i++) {
+                if ((byte) in.u8(in.position() + i) != Frames.PREFACE[i]) {
                     throw protocolError("the connection does not begin as HTTP/2 demands");
                 }
             }
+            if (in.remaining() < Frames.PREFACE.length) {
+                return;
+            }
+            in.position(in.position() + Frames.PREFACE.length);
             greeted = true;
         }
         while (in.remaining() >= Frames.HEADER_BYTES && !closing) {
@@ -403,29 +444,64 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (headBlock != null && (type != Frames.CONTINUATION || stream != headStream)) {
             throw protocolError("headers are interrupted by another frame");
         }
+        if (!hasSettings && type != Frames.SETTINGS) {
+            throw protocolError("the first frame must have the settings");
+        }
         switch (type) {
             case Frames.DATA -> data(in, length, flags, stream);
             case Frames.HEADERS -> headers(in, length, flags, stream);
             case Frames.CONTINUATION -> continuation(in, length, flags);
+            case Frames.WINDOW_UPDATE -> windowUpdated(in, length, stream);
+            default -> control(in, length, type, flags, stream);
+        }
+    }
+
+    private void control(FrameInput in, int length, int type, int flags, int stream) throws Http2Error {
+        if (stream != 0 && (type == Frames.SETTINGS || type == Frames.PING || type == Frames.GOAWAY)) {
+            throw protocolError("a frame for the whole connection names a stream");
+        }
+        switch (type) {
             case Frames.RST_STREAM -> {
                 checkLength(length, 4);
-                if (stream == 0 || (stream > lastStream && !leaving)) {
-                    throw protocolError("a stream that does not exist is reset");
-                }
-                var reset = streams.remove(stream);
-                if (reset != null) {
-                    reset.cancel();
+                checkOpened(stream);
+                var call = streams.get(stream);
+                if (call != null) {
+                    remove(call);
+                    call.cancel();
                     closeIfDone();
                 }
             }
-            case Frames.SETTINGS -> settings(in, length, flags, stream);
+            case Frames.PRIORITY -> {
+                checkLength(length, Frames.PRIORITY_BYTES);
+                priority(in, stream);
+            }
+            case Frames.SETTINGS -> settings(in, length, flags);
             case Frames.PUSH_PROMISE -> throw protocolError("a client cannot push");
             case Frames.PING -> ping(in, length, flags);
-            case Frames.WINDOW_UPDATE -> windowUpdated(in, length, stream);
+            case Frames.GOAWAY -> checkLength(length, Math.max(length, Frames.GOAWAY_BYTES_MIN));
             default -> {
-                // GOAWAY, priorities and unknown frames need no action.
+                // Unknown frames need no action.
             }
         }
+    }
+
+    private void checkOpened(int stream) throws Http2Error {
+        if (stream % 2 == 0 || (stream > lastStream && !leaving)) {
+            throw protocolError("a frame is for stream " + stream + ", which does not exist");
+        }
+    }
+
+    /** Returns whether the client knows that a stream is closed. */
+    private boolean isClosedByClient(int stream) {
+        return lastCutOff < stream && stream <= lastStream;
+    }
+
+    /** Checks and skips a priority. All streams are served alike. */
+    private static void priority(FrameInput in, int stream) throws Http2Error {
+        if (stream == 0 || (in.i32(in.position()) & Integer.MAX_VALUE) == stream) {
+            throw protocolError("a stream cannot depend on itself");
+        }
+        in.position(in.position() + Frames.PRIORITY_BYTES);
     }
 
     private static Http2Error protocolError(String reason) {
@@ -461,13 +537,19 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         int content = withoutPadding(in, length, flags);
         var call = streams.get(stream);
         if (call == null) {
-            if (stream == 0 || (stream > lastStream && !leaving)) {
-                throw protocolError("data for a stream that does not exist");
+            checkOpened(stream);
+            if (isClosedByClient(stream)) {
+                Frames.reset(buffers.output, stream, Http2Error.STREAM_CLOSED);
             }
             return;
         }
         if (call.isClientDone()) {
             throw new Http2Error(Http2Error.STREAM_CLOSED, "data after the end of a stream");
+        }
+        call.contentBytes += content;
+        if (hasWrongLength(call, (flags & Frames.END_STREAM) != 0)) {
+            reset(call, Http2Error.PROTOCOL);
+            return;
         }
         if (!call.data(in, content, length)) {
             throw new Http2Error(Http2Error.FLOW_CONTROL, "a stream has more data than allowed");
@@ -477,14 +559,19 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private static boolean hasWrongLength(Http2Stream call, boolean ends) {
+        long announced = call.head.contentLength();
+        return announced >= 0 && (ends ? call.contentBytes != announced : call.contentBytes > announced);
+    }
+
     private void headers(FrameInput in, int length, int flags, int stream) throws Http2Error {
         int content = withoutPadding(in, length, flags);
         if ((flags & Frames.PRIORITIZED) != 0) {
-            content -= 5;
+            content -= Frames.PRIORITY_BYTES;
             if (content < 0) {
                 throw protocolError("a frame is shorter than its priority");
             }
-            in.position(in.position() + 5);
+            priority(in, stream);
         }
         boolean ends = (flags & Frames.END_STREAM) != 0;
         if ((flags & Frames.END_HEADERS) != 0) {
@@ -513,24 +600,24 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void open(int stream, RequestHead head, boolean ends) throws Http2Error {
-        var known = streams.get(stream);
-        if (known != null) {
-            // Trailers of a request have no meaning in gRPC.
-            if (ends) {
-                known.clientDone();
-            }
-            return;
-        }
         if (stream % 2 == 0) {
             throw protocolError("a client cannot open stream " + stream);
         }
-        if (stream <= lastStream || leaving) {
-            // The end of a stream that the server has closed, or a call that the client repeats on another connection.
+        if (stream <= lastStream) {
+            trailers(stream, head, ends);
+            return;
+        }
+        if (leaving) {
+            // The client repeats the call on another connection.
             return;
         }
         lastStream = stream;
+        if (!head.isValidRequest() || (ends && head.contentLength() > 0)) {
+            cutOff(stream, Http2Error.PROTOCOL);
+            return;
+        }
         if (limits.concurrentStreamsMax() > 0 && streams.size() >= limits.concurrentStreamsMax()) {
-            Frames.reset(buffers.output, stream, Http2Error.REFUSED_STREAM);
+            cutOff(stream, Http2Error.REFUSED_STREAM);
             return;
         }
         var calls = head.isCall() ? handler : null;
@@ -538,7 +625,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             refuse(stream, calls != null, ends);
             return;
         }
-        var call = new Http2Stream(this, stream, head, calls != null, streamWindow, limits.messageBytesMax());
+        var call = new Http2Stream(this, stream, head, calls != null, limits.messageBytesMax());
         streams.put(stream, call);
         if (calls == null) {
             call.opened(web.open(call));
@@ -560,12 +647,29 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void refuse(int stream, boolean isCall, boolean ends) {
         if (!isCall) {
-            Frames.reset(buffers.output, stream, Http2Error.ENHANCE_YOUR_CALM);
+            cutOff(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
         responseHeads.trailers(buffers.output, stream, StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP, true);
         if (!ends) {
-            Frames.reset(buffers.output, stream, Http2Error.NONE);
+            cutOff(stream, Http2Error.NONE);
+        }
+    }
+
+    /** Handles further headers of a stream. They only end it: their fields have no meaning in gRPC. */
+    private void trailers(int stream, RequestHead head, boolean ends) throws Http2Error {
+        var call = streams.get(stream);
+        if (call == null) {
+            if (isClosedByClient(stream)) {
+                int code = stream == lastStream ? Http2Error.STREAM_CLOSED : Http2Error.PROTOCOL;
+                throw new Http2Error(code, "stream " + stream + " cannot be opened after stream " + lastStream);
+            }
+        } else if (call.isClientDone()) {
+            reset(call, Http2Error.STREAM_CLOSED);
+        } else if (!ends || !head.isValidTrailers() || hasWrongLength(call, true)) {
+            reset(call, Http2Error.PROTOCOL);
+        } else {
+            call.clientDone();
         }
     }
 
@@ -575,25 +679,26 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                 "grpc: Decompressor is not installed for grpc-encoding \"" + call.head.unknownEncoding() + "\"");
     }
 
-    private void settings(FrameInput in, int length, int flags, int stream) throws Http2Error {
-        if (stream != 0 || length % Frames.SETTING_BYTES != 0) {
-            throw protocolError("the settings are malformed");
-        }
+    private void settings(FrameInput in, int length, int flags) throws Http2Error {
         if ((flags & Frames.ACK) != 0) {
+            checkLength(length, 0);
             return;
         }
+        checkLength(length, length - length % Frames.SETTING_BYTES);
+        hasSettings = true;
         for (int read = 0; read < length; read += Frames.SETTING_BYTES) {
             int id = in.u16();
             long value = Integer.toUnsignedLong(in.i32());
             switch (id) {
                 case Frames.SETTING_TABLE_BYTES -> responseHeads.tableSize(value);
+                case Frames.SETTING_PUSH -> {
+                    if (value > 1) {
+                        throw protocolError("the setting for push is neither 0 nor 1");
+                    }
+                }
                 case Frames.SETTING_WINDOW_BYTES -> {
                     if (value > Integer.MAX_VALUE) {
                         throw new Http2Error(Http2Error.FLOW_CONTROL, "the initial window is too large");
-                    }
-                    for (var call : streams.values()) {
-                        call.window += value - streamWindow;
-                        makeReady(call);
                     }
                     streamWindow = value;
                 }
@@ -633,16 +738,22 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         if (stream == 0) {
             window += bytes;
-            makeWaitingReady();
-        } else {
-            var call = streams.get(stream);
-            if (call != null) {
-                call.window += bytes;
-                makeReady(call);
+            if (window > Integer.MAX_VALUE) {
+                throw new Http2Error(Http2Error.FLOW_CONTROL, "the window is too large");
             }
+            return;
         }
-        if (window > Integer.MAX_VALUE) {
-            throw new Http2Error(Http2Error.FLOW_CONTROL, "the window is too large");
+        checkOpened(stream);
+        var call = streams.get(stream);
+        if (call == null) {
+            return;
+        }
+        if (stalled.remove(call)) {
+            ready.add(call);
+        }
+        call.credit += bytes;
+        if (streamWindow + call.credit > Integer.MAX_VALUE) {
+            reset(call, Http2Error.FLOW_CONTROL);
         }
     }
 
@@ -676,16 +787,19 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void makeWaitingReady() {
-        if (!waiting.isEmpty()) {
-            ready.addAll(waiting);
-            waiting.clear();
+    /** Returns the stream whose turn it is. Wakes other streams only while the connection can take more, so that a small window does not visit all of them. */
+    private @Nullable Http2Stream nextTurn() {
+        if (!(waiting.isEmpty() && stalled.isEmpty()) && window > 0 && hasRoom()) {
+            if (!stalled.isEmpty() && streamWindow + stalled.first().credit > 0) {
+                return stalled.pollFirst();
+            }
+            if (!waiting.isEmpty()) {
+                var call = waiting.iterator().next();
+                waiting.remove(call);
+                return call;
+            }
         }
-    }
-
-    private void writeWaiting() {
-        makeWaitingReady();
-        writeReady();
+        return ready.poll();
     }
 
     private void writeReady() {
@@ -694,7 +808,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         writing = true;
-        for (var call = ready.poll(); call != null; call = ready.poll()) {
+        for (var call = nextTurn(); call != null; call = nextTurn()) {
             if (writeTurn(call)) {
                 call.queued = false;
             }
@@ -706,9 +820,13 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void countUnread() {
-        long change = unreadBytes - countedUnreadBytes;
-        if (memory.useForAnswers(change)) {
-            countedUnreadBytes = unreadBytes;
+        if (closing) {
+            return;
+        }
+        // Acknowledgements, headers and resets need no window, so they wait in the channel.
+        long bytes = unreadBytes + context().channel().bytesBeforeWritable();
+        if (memory.useForAnswers(bytes - countedUnreadBytes)) {
+            countedUnreadBytes = bytes;
         } else {
             disconnect(new Http2Error(Http2Error.ENHANCE_YOUR_CALM, "the client does not read its responses"));
         }
@@ -726,8 +844,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                 waiting.add(call);
                 return false;
             }
-            if (call.window <= 0) {
-                return true;
+            long allowed = Math.min(window, streamWindow + call.credit);
+            if (allowed <= 0) {
+                stalled.add(call);
+                return false;
             }
             if (left <= 0) {
                 ready.add(call);
@@ -742,7 +862,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                     responseHeads.web(buffers.output, call.id, head, false);
                 }
             }
-            int length = (int) Math.min(Math.min(window, call.window), Math.min(frameBytesMax, call.pending()));
+            int length = (int) Math.min(allowed, Math.min(frameBytesMax, call.pending()));
             buffers.output.frame(length, Frames.DATA, 0, call.id);
             window -= length;
             left -= length;
@@ -775,9 +895,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         pings.sent();
         if (!call.isClientDone()) {
-            Frames.reset(buffers.output, call.id, Http2Error.NONE);
+            cutOff(call.id, Http2Error.NONE);
         }
-        streams.remove(call.id);
+        remove(call);
         call.complete();
     }
 
@@ -804,6 +924,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         if (call.deadlineNanos == 0) {
             call.deadlineNanos = 1;
         }
+        limited.add(call);
         if (deadlineTimer == null || call.deadlineNanos - deadlineNanos < 0) {
             cancel(deadlineTimer);
             checkDeadlinesAt(call.deadlineNanos);
@@ -821,18 +942,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private void checkDeadlines() {
         deadlineTimer = null;
         long now = ticker.nanos();
-        long next = 0;
-        for (var call : new ArrayList<>(streams.values())) {
-            if (call.deadlineNanos != 0 && call.deadlineNanos - now <= 0) {
-                endOverdue(call, now);
-            }
-            long deadline = call.deadlineNanos;
-            if (deadline != 0 && (next == 0 || deadline - next < 0)) {
-                next = deadline;
-            }
+        while (!limited.isEmpty() && limited.first().deadlineNanos - now <= 0) {
+            endOverdue(limited.first(), now);
         }
-        if (next != 0) {
-            checkDeadlinesAt(next);
+        if (!limited.isEmpty()) {
+            checkDeadlinesAt(limited.first().deadlineNanos);
         }
         flush();
         closeIfDone();
@@ -845,13 +959,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private void endOverdue(Http2Stream call, long now) {
         if (call.isInMessage() && !call.overdue) {
             call.overdue = true;
+            limited.remove(call);
             call.deadlineNanos = (now + OVERDUE_NANOS) | 1;
-            return;
-        }
-        call.deadlineNanos = 0;
-        streams.remove(call.id);
-        if (call.isInMessage()) {
-            Frames.reset(buffers.output, call.id, Http2Error.CANCEL);
+            limited.add(call);
+        } else if (call.isInMessage()) {
+            reset(call, Http2Error.CANCEL);
         } else {
             responseHeads.trailers(
                     buffers.output,
@@ -859,9 +971,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
                     StatusCode.DEADLINE_EXCEEDED,
                     "context deadline exceeded",
                     !call.headersSent);
-            Frames.reset(buffers.output, call.id, Http2Error.NONE);
+            reset(call, Http2Error.NONE);
         }
-        call.cancel();
     }
 
     private void checkIdleAfter(long nanos) {

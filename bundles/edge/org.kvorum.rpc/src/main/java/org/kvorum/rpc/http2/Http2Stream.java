@@ -61,15 +61,18 @@ final class Http2Stream implements Exchange, WebExchange, LongPredicate {
     private boolean ending;
     private boolean over;
 
-    /** How much data the client accepts on this stream. */
-    long window;
+    /** How much data the client accepts on this stream, beyond the initial window of all streams. May be negative. */
+    long credit;
+
+    /** The length of the body so far. */
+    long contentBytes;
 
     boolean headersSent;
 
     /** The head of a response that is not for gRPC. */
     private @Nullable WebHead webHead;
 
-    /** Whether the connection will continue with this stream. */
+    /** Whether the stream is in a queue of the connection: ready, waiting or stalled. */
     boolean queued;
 
     /** When the client stops waiting, 0 for never. */
@@ -83,14 +86,12 @@ final class Http2Stream implements Exchange, WebExchange, LongPredicate {
 
     private volatile int readyBytes = READY_BYTES;
 
-    Http2Stream(
-            Http2Connection connection, int id, RequestHead head, boolean isCall, long window, int messageBytesMax) {
+    Http2Stream(Http2Connection connection, int id, RequestHead head, boolean isCall, int messageBytesMax) {
         this.connection = connection;
         this.id = id;
         this.head = head;
         this.isCall = isCall;
         this.requested = isCall ? 0 : Integer.MAX_VALUE;
-        this.window = window;
         this.messages = new MessageReader(messageBytesMax, head.gzip(), this);
         this.used = bytes(head);
     }
@@ -408,7 +409,7 @@ final class Http2Stream implements Exchange, WebExchange, LongPredicate {
         }
         pending -= length;
         connection.unread(-length);
-        window -= length;
+        credit -= length;
         int before = UNSENT.getAndAdd(this, -length);
         if (before >= readyBytes && before - length < readyBytes && events != null) {
             events.onReady();

@@ -3,13 +3,18 @@ package org.kvorum.rpc.http2;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.sockets.HttpSyntax;
 
 /** The headers of a request. Requests with equal headers share one object. */
 final class RequestHead {
     private static final String CONTENT_TYPE = "application/grpc";
+    private static final Set<String> PSEUDO = Set.of(":method", ":scheme", ":authority", ":path");
     private static final int TIMEOUT_DIGITS_MAX = 8;
 
     /** 146 years. The difference between two deadlines must fit into a {@code long}. */
@@ -26,17 +31,41 @@ final class RequestHead {
     private final boolean acceptsGzip;
     private final @Nullable String unknownEncoding;
 
+    private final long contentLength;
+    private final boolean validRequest;
+    private final boolean validTrailers;
+
     RequestHead(List<HeaderField> fields) {
         int size = 0;
+        boolean valid = true;
+        boolean pseudo = false;
+        boolean regular = false;
+        StringJoiner cookies = null;
         for (var field : fields) {
-            // Clients may send each cookie in a field of its own.
-            this.fields.merge(
-                    field.name(),
-                    field.value(),
-                    (old, next) -> field.name().equals("cookie") ? old + "; " + next : next);
-            size += FIELD_BYTES + field.name().length() + field.value().length();
+            var name = field.name();
+            var earlier = this.fields.put(name, field.value());
+            if (name.startsWith(":")) {
+                valid &= !regular && earlier == null && PSEUDO.contains(name);
+                pseudo = true;
+            } else {
+                valid &= isAllowed(field, earlier);
+                regular = true;
+            }
+            valid &= HttpSyntax.isValue(field.value());
+            if (earlier != null && name.equals("cookie")) {
+                // Clients may send each cookie in a field of its own.
+                cookies = (cookies == null ? new StringJoiner("; ").add(earlier) : cookies).add(field.value());
+            }
+            size += FIELD_BYTES + name.length() + field.value().length();
+        }
+        if (cookies != null) {
+            this.fields.put("cookie", cookies.toString());
         }
         this.bytes = size;
+        var length = header("content-length");
+        this.contentLength = length == null ? -1 : HttpSyntax.length(length, 10);
+        this.validRequest = valid && hasTarget() && (length == null || contentLength >= 0);
+        this.validTrailers = valid && !pseudo;
         var given = header(":path");
         this.method = given == null ? "" : given.startsWith("/") ? given.substring(1) : given;
         this.timeoutNanos = timeout(header("grpc-timeout"));
@@ -45,6 +74,43 @@ final class RequestHead {
         this.unknownEncoding = encoding == null || gzip || encoding.equals("identity") ? null : encoding;
         var accepted = header("grpc-accept-encoding");
         this.acceptsGzip = accepted != null && accepted.contains("gzip");
+    }
+
+    private static boolean isAllowed(HeaderField field, @Nullable String earlier) {
+        var name = field.name();
+        return switch (name) {
+            case "connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade" -> false;
+            case "te" -> field.value().equalsIgnoreCase("trailers");
+            case "content-length" -> earlier == null || earlier.equals(field.value());
+            default -> HttpSyntax.isToken(name) && name.equals(name.toLowerCase(Locale.ROOT));
+        };
+    }
+
+    private boolean hasTarget() {
+        if ("CONNECT".equals(header(":method"))) {
+            return has(":authority") && header(":scheme") == null && header(":path") == null;
+        }
+        // Like grpc-go, accept a call without a scheme.
+        return has(":method") && has(":path") && (has(":scheme") || isCall());
+    }
+
+    private boolean has(String name) {
+        return !fields.getOrDefault(name, "").isEmpty();
+    }
+
+    /** Returns whether the fields can begin a request (RFC 9113, sections 8.2 and 8.3). */
+    boolean isValidRequest() {
+        return validRequest;
+    }
+
+    /** Returns whether the fields can end a request. */
+    boolean isValidTrailers() {
+        return validTrailers;
+    }
+
+    /** Returns the announced length of the body, -1 if there is none. */
+    long contentLength() {
+        return contentLength;
     }
 
     /** Returns the value of a header, the last one if there are several; {@code null} if there is none. */

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.http2.Http2Connection;
 import org.kvorum.rpc.http2.SocketReads;
@@ -60,16 +61,16 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
                 seen = 0;
             }
         }
-        if (seen == 0) {
+        var tls = ctx.pipeline().get(SslHandler.class);
+        if (seen == PREFACE.length || (tls != null && "h2".equals(tls.applicationProtocol()))) {
+            becomeHttp2(ctx, tls);
+        } else if (seen == 0) {
             http.install(ctx.pipeline(), ctx.name());
             ctx.pipeline().remove(this);
-        } else if (seen == PREFACE.length) {
-            becomeHttp2(ctx);
         }
     }
 
-    private void becomeHttp2(ChannelHandlerContext ctx) {
-        var tls = ctx.pipeline().get(SslHandler.class);
+    private void becomeHttp2(ChannelHandlerContext ctx, @Nullable SslHandler tls) {
         String user = null;
         if (tls == null) {
             SocketReads.share(ctx.channel());

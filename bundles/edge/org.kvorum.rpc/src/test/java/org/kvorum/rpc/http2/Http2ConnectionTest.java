@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 
@@ -413,7 +414,7 @@ final class Http2ConnectionTest {
 
     @Test
     void answersRequestsThatAreNotForGrpc() throws Exception {
-        client.open(1, Map.of("content-type", "text/html"));
+        client.open(1, Map.of(":scheme", "http", "content-type", "text/html"));
         client.frame(Frames.DATA, 0, 1, 'a', 'b');
         client.frame(Frames.DATA, Frames.END_STREAM, 1, 'c');
         assertThat(pageEvents.messages).containsExactly(Bytes.utf8("ab"), Bytes.utf8("c"));
@@ -422,12 +423,12 @@ final class Http2ConnectionTest {
         pages.get(0).end();
         assertThat(sent()).containsExactly("1 404", "1 data 4", "1 data 0 end");
 
-        client.open(3, Map.of(":method", "GET"));
+        client.open(3, Map.of(":scheme", "http", ":method", "GET"));
         pages.get(1).respond(307, Map.of());
         pages.get(1).end();
         assertThat(sent()).as("an early answer").containsExactly("3 307 end", "3 reset 0");
 
-        client.open(5, Map.of(":method", "GET"));
+        client.open(5, Map.of(":scheme", "http", ":method", "GET"));
         pages.get(2).respond(200, Map.of());
         pages.get(2).part(Bytes.utf8("incomplete"));
         pages.get(2).abort();
@@ -442,11 +443,15 @@ final class Http2ConnectionTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "0 0 1 | 1 | data for a stream that does not exist",
+                "0 0 1 | 1 | a frame is for stream 1, which does not exist",
                 "1 4 2 | 1 | a client cannot open stream 2",
-                "2 0 0 5 | 0 |",
-                "3 0 1 0 0 0 0 | 1 | a stream that does not exist is reset",
-                "4 0 0 1 | 1 | the settings are malformed",
+                "2 0 3 0 0 0 1 5 | 0 |",
+                "2 0 3 0 0 0 3 5 | 1 | a stream cannot depend on itself",
+                "2 0 3 5 | 6 | a frame has 1 bytes instead of 5",
+                "6 0 1 0 0 0 0 0 0 0 0 | 1 | a frame for the whole connection names a stream",
+                "8 0 1 0 0 0 1 | 1 | a frame is for stream 1, which does not exist",
+                "3 0 1 0 0 0 0 | 1 | a frame is for stream 1, which does not exist",
+                "4 0 0 1 | 6 | a frame has 1 bytes instead of 0",
                 "4 0 0 0 4 255 255 255 255 | 3 | the initial window is too large",
                 "4 0 0 0 5 0 0 0 1 | 1 | the largest frame cannot have 1 bytes",
                 "5 0 1 | 1 | a client cannot push",
@@ -467,6 +472,30 @@ final class Http2ConnectionTest {
         var left = sent();
         assertThat(client.channel.isOpen()).isEqualTo(code == 0);
         assertThat(left).isEqualTo(code == 0 ? List.of() : List.of("leave after 0 for " + code + " " + reason));
+    }
+
+    @Test
+    void resetsOnlyTheStreamOfAMalformedRequest() throws Exception {
+        client.open(1, Map.of("connection", "close"));
+        client.open(3, Map.of("content-length", "9"));
+        client.send(Client.message(3, new byte[] {7}, Frames.END_STREAM));
+        client.open(5, NONE);
+
+        assertThat(sent()).containsExactly("1 reset 1", "3 reset 1");
+        assertThat(call(0).events).containsExactly("cancel");
+        assertThat(calls).hasSize(2);
+    }
+
+    @Test
+    void ignoresFramesThatWereOnTheirWayWhenItEndedTheStream() throws Exception {
+        client.open(1, NONE);
+        call(0).exchange.end(StatusCode.OK, "");
+        assertThat(sent()).endsWith("1 reset 0");
+
+        client.frame(Frames.DATA, 0, 1, 'a');
+        client.frame(Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, 1);
+
+        assertThat(sent()).isEmpty();
     }
 
     /** A client that is disconnected because of an exception receives no reason. */
