@@ -98,7 +98,7 @@
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.shell.version>1.1.4</gogo.shell.version>
     <gogo.jline.version>1.1.8</gogo.jline.version>
-    <jline.version>3.21.0</jline.version>
+    <jline.version>3.30.17</jline.version>
     <felix.log.version>1.3.0</felix.log.version>
 
     <junit.version>5.13.4</junit.version>
