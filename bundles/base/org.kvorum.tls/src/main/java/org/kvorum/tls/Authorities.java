@@ -18,14 +18,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Certificates that may have issued others. */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class Authorities {
-    private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);
-
     /** The places where distributions of Linux keep their authorities. The first file that exists counts, and all folders. */
     private static final String SYSTEM_FILES = "/etc/ssl/certs/ca-certificates.crt:/etc/pki/tls/certs/ca-bundle.crt"
             + ":/etc/ssl/ca-bundle.pem:/etc/pki/tls/cacert.pem:/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"
@@ -76,8 +72,8 @@ final class Authorities {
         for (var der : encoded) {
             try {
                 certificates.add(Certificate.parse(der.array()));
-            } catch (CertificateException e) {
-                LOG.atDebug().addKeyValue("error", e.getMessage()).log("ignored an authority of the system");
+            } catch (CertificateException malformed) {
+                // As in Go, it is not trusted, and the others still are.
             }
         }
         return new Authorities(certificates);

@@ -15,13 +15,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Verifies the certificates of the other side: by the rules of Go, then against the revocation lists, and then by the configured check. The JDK's rules do not apply. */
 sealed class Verification extends X509ExtendedTrustManager {
-    private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
-
     /** The authorities of the configured file, if there is one. */
     private final @Nullable Authorities configured;
 
@@ -43,13 +40,7 @@ sealed class Verification extends X509ExtendedTrustManager {
 
     private static Authorities read(String name, FileContents contents) throws IOException {
         try {
-            var certificates = Pem.authorities(contents.of(name));
-            if (certificates.isEmpty()) {
-                LOG.atWarn()
-                        .addKeyValue("file", name)
-                        .log("the file of trusted authorities has no certificate in PEM format, so nobody is trusted");
-            }
-            return new Authorities(certificates);
+            return new Authorities(Pem.authorities(contents.of(name)));
         } catch (GeneralSecurityException e) {
             throw new IOException(name + ": " + e.getMessage(), e);
         }
@@ -180,6 +171,12 @@ sealed class Verification extends X509ExtendedTrustManager {
         OfClients(ServerTlsOptions options, FileContents contents, InstantSource clock)
                 throws IOException, GeneralSecurityException {
             super(options.files(), contents, options.check(), clock);
+            if (!options.files().authorities().isEmpty() && getAcceptedIssuers().length == 0) {
+                LoggerFactory.getLogger(Verification.class)
+                        .atWarn()
+                        .addKeyValue("file", options.files().authorities())
+                        .log("the file of trusted authorities has no certificate in PEM format, so nobody is trusted");
+            }
         }
 
         @Override
