@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.wire;
 
-import org.kvorum.api.env.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.rpc.call.ClientMemory;
 
 /** A connection to a server, without a socket. When it is closed, all its memory must be free again, and all buffers released. */

@@ -2,6 +2,7 @@
 package org.kvorum.itests.wire;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.netty.buffer.Unpooled;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +19,14 @@ import org.junit.jupiter.api.TestFactory;
 class CorpusTest {
     @TestFactory
     Stream<DynamicTest> everyInputPasses() {
-        return Fuzzer.TARGETS.keySet().stream().map(name -> DynamicTest.dynamicTest(name, () -> {
-            var target = Fuzzer.target(name);
-            var inputs = new ArrayList<>(target.seeds());
-            Files.readAllLines(Path.of("corpus", name + ".txt")).forEach(line -> inputs.add(Base64.getDecoder().decode(line)));
-            inputs.forEach(input -> Fuzzer.check(target, input));
-        }));
+        return Fuzzer.TARGETS.keySet().stream()
+                .map(name -> DynamicTest.dynamicTest(name, () -> {
+                    var target = Fuzzer.target(name);
+                    var inputs = new ArrayList<>(target.seeds());
+                    Files.readAllLines(Path.of("corpus", name + ".txt"))
+                            .forEach(line -> inputs.add(Base64.getDecoder().decode(line)));
+                    inputs.forEach(input -> Fuzzer.check(target, input));
+                }));
     }
 
     @Test

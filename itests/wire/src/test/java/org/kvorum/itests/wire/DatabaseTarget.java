@@ -40,7 +40,8 @@ final class DatabaseTarget implements FuzzTarget {
         }
         try (var store = new BboltEngine().on(new MemoryDisk()).open(OPTIONS)) {
             store.write(batch);
-            try (var view = store.view(); var image = new BboltFormat().image(view, BUCKETS)) {
+            try (var view = store.view();
+                    var image = new BboltFormat().image(view, BUCKETS)) {
                 var file = ByteBuffer.allocate((int) image.sizeBytes());
                 while (file.hasRemaining()) {
                     var unused = image.read(file);

@@ -2,6 +2,7 @@
 package org.kvorum.itests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.Unpooled;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,9 @@ class FloodTest {
                 .map(flood -> DynamicTest.dynamicTest(flood.getName(), () -> {
                     // The first run loads classes.
                     var unused = steps.of(flood, SIZE);
-                    assertThat((double) steps.of(flood, 4 * SIZE) / steps.of(flood, SIZE)).as(flood.getName()).isBetween(2.0, 5.5);
+                    assertThat((double) steps.of(flood, 4 * SIZE) / steps.of(flood, SIZE))
+                            .as(flood.getName())
+                            .isBetween(2.0, 5.5);
                 }));
     }
 
@@ -34,14 +37,23 @@ class FloodTest {
     void aFewBytesCannotNameAMegabyteOfHeaders() {
         try (var connection = FramesTarget.connect()) {
             var block = FramesTarget.CALL + "607f8118" + "63".repeat(3200);
-            connection.send(FramesTarget.frame(FramesTarget.HEADERS, FramesTarget.END_HEADERS, 1, HexFormat.of().parseHex(block)));
+            connection.send(FramesTarget.frame(
+                    FramesTarget.HEADERS,
+                    FramesTarget.END_HEADERS,
+                    1,
+                    HexFormat.of().parseHex(block)));
             assertThat(connection.channel.isOpen()).isTrue();
 
             block = FramesTarget.CALL + "be".repeat(300);
-            connection.send(FramesTarget.frame(FramesTarget.HEADERS, FramesTarget.END_HEADERS, 3, HexFormat.of().parseHex(block)));
+            connection.send(FramesTarget.frame(
+                    FramesTarget.HEADERS,
+                    FramesTarget.END_HEADERS,
+                    3,
+                    HexFormat.of().parseHex(block)));
 
             assertThat(connection.channel.isOpen()).isFalse();
-            assertThat(connection.received.toString(StandardCharsets.ISO_8859_1)).contains("the headers are larger than");
+            assertThat(connection.received.toString(StandardCharsets.ISO_8859_1))
+                    .contains("the headers are larger than");
         }
     }
 
@@ -54,13 +66,16 @@ class FloodTest {
                 "a request that waits for its answer", get + "A: " + "b".repeat(500_000) + "\r\n\r\n",
                 "requests behind it", (get + "\r\n").repeat(2000),
                 "an incomplete frame", WebSocketTarget.UPGRADE + "\201\377\0\0\0\0\0\10\0\0" + "\0".repeat(500_000));
-        return inputs.entrySet().stream().map(input -> DynamicTest.dynamicTest(input.getKey(), () -> {
-            for (int bytes : new int[] {16 << 20, 256 << 10}) {
-                try (var connection = WebSocketTarget.connect(bytes)) {
-                    connection.send(Unpooled.wrappedBuffer(WebSocketTarget.bytes(input.getValue())));
-                    assertThat(connection.channel.isOpen()).as("open with %d bytes", bytes).isEqualTo(bytes > 1 << 20);
-                }
-            }
-        }));
+        return inputs.entrySet().stream()
+                .map(input -> DynamicTest.dynamicTest(input.getKey(), () -> {
+                    for (int bytes : new int[] {16 << 20, 256 << 10}) {
+                        try (var connection = WebSocketTarget.connect(bytes)) {
+                            connection.send(Unpooled.wrappedBuffer(WebSocketTarget.bytes(input.getValue())));
+                            assertThat(connection.channel.isOpen())
+                                    .as("open with %d bytes", bytes)
+                                    .isEqualTo(bytes > 1 << 20);
+                        }
+                    }
+                }));
     }
 }

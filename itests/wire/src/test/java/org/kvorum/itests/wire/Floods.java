@@ -2,15 +2,6 @@
 package org.kvorum.itests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.HexFormat;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.kvorum.itests.wire.FramesTarget.Echo;
-import org.kvorum.rpc.http2.GrpcLimits;
 import static org.kvorum.itests.wire.FramesTarget.CALL;
 import static org.kvorum.itests.wire.FramesTarget.CONTINUATION;
 import static org.kvorum.itests.wire.FramesTarget.DATA;
@@ -21,6 +12,16 @@ import static org.kvorum.itests.wire.FramesTarget.RESET;
 import static org.kvorum.itests.wire.FramesTarget.SETTINGS;
 import static org.kvorum.itests.wire.FramesTarget.WINDOW_UPDATE;
 import static org.kvorum.itests.wire.FramesTarget.hex;
+
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.kvorum.itests.wire.FramesTarget.Echo;
+import org.kvorum.rpc.http2.GrpcLimits;
 
 /** Inputs in which the client chooses two factors. Each method that is not private sends one whose length is proportional to {@code n}, and expects to be served. */
 final class Floods {
@@ -33,7 +34,12 @@ final class Floods {
     private static void sendBlock(Connection to, String block) {
         for (int at = 0; at < block.length(); at += 32_768) {
             int end = Math.min(block.length(), at + 32_768);
-            send(to, at == 0 ? HEADERS : CONTINUATION, end == block.length() ? END_HEADERS : 0, 1, block.substring(at, end));
+            send(
+                    to,
+                    at == 0 ? HEADERS : CONTINUATION,
+                    end == block.length() ? END_HEADERS : 0,
+                    1,
+                    block.substring(at, end));
         }
     }
 
@@ -50,7 +56,10 @@ final class Floods {
     }
 
     private static void http2(Consumer<Connection> client) {
-        served(FramesTarget.connect(Echo::new, new GrpcLimits(1 << 20, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO)), client);
+        served(
+                FramesTarget.connect(
+                        Echo::new, new GrpcLimits(1 << 20, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO)),
+                client);
     }
 
     private static void served(Connection connection, Consumer<Connection> client) {
@@ -65,7 +74,12 @@ final class Floods {
     }
 
     static void manyNamesOfHeaders(int n) {
-        http2(to -> sendBlock(to, "828684" + IntStream.range(0, n).mapToObj(i -> "0008" + hex(number(i)) + "00").collect(Collectors.joining())));
+        http2(to -> sendBlock(
+                to,
+                "828684"
+                        + IntStream.range(0, n)
+                                .mapToObj(i -> "0008" + hex(number(i)) + "00")
+                                .collect(Collectors.joining())));
     }
 
     static void continuationsOfOneByte(int n) {
@@ -111,7 +125,12 @@ final class Floods {
     static void deadlinesOneAfterTheOther(int n) {
         http2(to -> {
             for (int i = 1; i <= n; i++) {
-                send(to, HEADERS, END_HEADERS, 2 * i - 1, CALL + "000c" + hex("grpc-timeout") + "06" + hex((10_000 + i) + "m"));
+                send(
+                        to,
+                        HEADERS,
+                        END_HEADERS,
+                        2 * i - 1,
+                        CALL + "000c" + hex("grpc-timeout") + "06" + hex((10_000 + i) + "m"));
             }
             to.pass(10_000);
             IntStream.range(0, n).forEach(i -> to.pass(1));
@@ -151,7 +170,11 @@ final class Floods {
     }
 
     static void manyHeadersAndManyChunks(int n) {
-        http1("POST /s HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n" + "A: b\r\n".repeat(n / 2) + "\r\n", "1\r\na\r\n", n, "0\r\n\r\n");
+        http1(
+                "POST /s HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n" + "A: b\r\n".repeat(n / 2) + "\r\n",
+                "1\r\na\r\n",
+                n,
+                "0\r\n\r\n");
     }
 
     static void manyRequestsInOneRead(int n) {
@@ -159,7 +182,8 @@ final class Floods {
     }
 
     static void aFrameOfAWebSocketInManyPieces(int n) {
-        var head = new String(HexFormat.of().parseHex("81ff" + number(0) + number(100 * n) + number(0)), StandardCharsets.ISO_8859_1);
+        var head = new String(
+                HexFormat.of().parseHex("81ff" + number(0) + number(100 * n) + number(0)), StandardCharsets.ISO_8859_1);
         http1(WebSocketTarget.UPGRADE + head, "b".repeat(100), n, "");
     }
 

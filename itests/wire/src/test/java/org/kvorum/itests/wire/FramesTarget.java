@@ -22,14 +22,22 @@ import org.kvorum.rpc.http2.Request;
  * four bytes, between which time may pass. The answer must consist of whole frames of a legal size.
  */
 final class FramesTarget implements FuzzTarget {
-    static final int DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8, CONTINUATION = 9;
+    static final int DATA = 0,
+            HEADERS = 1,
+            RESET = 3,
+            SETTINGS = 4,
+            PING = 6,
+            GOAWAY = 7,
+            WINDOW_UPDATE = 8,
+            CONTINUATION = 9;
     static final int END_STREAM = 1, END_HEADERS = 4;
 
     /** The header block of a call of gRPC. */
     static final String CALL = "838684" + "0f1010" + hex("application/grpc");
 
     private static final int TIME = 11;
-    private static final GrpcLimits LIMITS = new GrpcLimits(1 << 16, 0, Duration.ZERO, Duration.ofSeconds(9), Duration.ofSeconds(9));
+    private static final GrpcLimits LIMITS =
+            new GrpcLimits(1 << 16, 0, Duration.ZERO, Duration.ofSeconds(9), Duration.ofSeconds(9));
 
     static String hex(String text) {
         return HexFormat.of().formatHex(text.getBytes(StandardCharsets.ISO_8859_1));
@@ -39,7 +47,16 @@ final class FramesTarget implements FuzzTarget {
     static Connection connect(CallHandler calls, GrpcLimits limits) {
         var connection = new Connection(Connection.MEMORY_BYTES);
         var memory = connection.memory;
-        connection.channel.pipeline().addLast(new Http2Connection(calls, EchoPages.with(memory), limits, connection::nanos, null, memory.part(connection.channel)));
+        connection
+                .channel
+                .pipeline()
+                .addLast(new Http2Connection(
+                        calls,
+                        EchoPages.with(memory),
+                        limits,
+                        connection::nanos,
+                        null,
+                        memory.part(connection.channel)));
         connection.send(Unpooled.copiedBuffer("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", StandardCharsets.US_ASCII));
         connection.send(frame(SETTINGS, 0, 0, new byte[0]));
         return connection;
@@ -50,7 +67,12 @@ final class FramesTarget implements FuzzTarget {
     }
 
     static ByteBuf frame(int type, int flags, int stream, byte[] content) {
-        return Unpooled.buffer(9 + content.length).writeMedium(content.length).writeByte(type).writeByte(flags).writeInt(stream).writeBytes(content);
+        return Unpooled.buffer(9 + content.length)
+                .writeMedium(content.length)
+                .writeByte(type)
+                .writeByte(flags)
+                .writeInt(stream)
+                .writeBytes(content);
     }
 
     @Override
@@ -96,10 +118,15 @@ final class FramesTarget implements FuzzTarget {
         var timeout = "000c" + hex("grpc-timeout") + "02" + hex("1S");
         return Stream.of(
                         step(HEADERS, END_HEADERS, CALL + timeout) + step(DATA, 0, "000000000161") + "0b20",
-                        step(SETTINGS, 0, "000400000002") + step(HEADERS, 0, CALL) + step(CONTINUATION, END_HEADERS, timeout)
-                                + step(DATA, END_STREAM, "000000000161") + "0b01" + step(WINDOW_UPDATE, 0, "00000002") + "0b20",
-                        step(HEADERS, END_HEADERS, "8386840f0d0131") + step(DATA, 0, "61") + step(HEADERS, 5, "0001610162"),
-                        step(HEADERS, END_HEADERS, "838604022f73") + step(DATA, 8, "016100") + step(RESET, 0, "00000008"),
+                        step(SETTINGS, 0, "000400000002") + step(HEADERS, 0, CALL)
+                                + step(CONTINUATION, END_HEADERS, timeout) + step(DATA, END_STREAM, "000000000161")
+                                + "0b01" + step(WINDOW_UPDATE, 0, "00000002") + "0b20",
+                        step(HEADERS, END_HEADERS, "8386840f0d0131")
+                                + step(DATA, 0, "61")
+                                + step(HEADERS, 5, "0001610162"),
+                        step(HEADERS, END_HEADERS, "838604022f73")
+                                + step(DATA, 8, "016100")
+                                + step(RESET, 0, "00000008"),
                         step(HEADERS, 5, "8286040a" + hex("/a/../%41?")) + step(PING, 0, "00".repeat(8)))
                 .map(steps -> HexFormat.of().parseHex("00" + steps))
                 .toList();

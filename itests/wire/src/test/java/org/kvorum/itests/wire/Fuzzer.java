@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.wire;
 
-import org.kvorum.rpc.http.JsonTarget;
-import java.util.Base64;
-import org.kvorum.rpc.http2.HpackTarget;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.rpc.http.JsonTarget;
+import org.kvorum.rpc.http2.HpackTarget;
 
 /** The entry point for Jazzer, which {@code itests/wire/fuzz} starts. */
 public final class Fuzzer {
@@ -20,10 +20,24 @@ public final class Fuzzer {
 
     /** The targets by their names, which are also the names of their files in {@code corpus}. */
     static final Map<String, Supplier<FuzzTarget>> TARGETS = new TreeMap<>(Map.of(
-            "log", LogTarget::new,
-            "database", DatabaseTarget::new,
-            "peer", PeerTarget::new,
-"frames", FramesTarget::new, "hpack", HpackTarget::new, "websocket", WebSocketTarget::new, "pem", PemTarget::new, "grpc", GrpcTarget::new, "json", JsonTarget::new));
+            "log",
+            LogTarget::new,
+            "database",
+            DatabaseTarget::new,
+            "peer",
+            PeerTarget::new,
+            "frames",
+            FramesTarget::new,
+            "hpack",
+            HpackTarget::new,
+            "websocket",
+            WebSocketTarget::new,
+            "pem",
+            PemTarget::new,
+            "grpc",
+            GrpcTarget::new,
+            "json",
+            JsonTarget::new));
 
     /** Jazzer allocates kilobytes for each comparison of strings that it observes. So the exact bound is checked after the search, with all inputs that it has kept. */
     private static final int JAZZER_FACTOR = 16;
@@ -55,7 +69,8 @@ public final class Fuzzer {
     }
 
     static FuzzTarget target(String name) {
-        return Objects.requireNonNull(TARGETS.get(name), () -> "the targets are " + TARGETS.keySet()).get();
+        return Objects.requireNonNull(TARGETS.get(name), () -> "the targets are " + TARGETS.keySet())
+                .get();
     }
 
     /** Runs the input, and fails if that allocates more than the target allows. */
@@ -75,7 +90,8 @@ public final class Fuzzer {
             allocated = allocated(target, input);
         }
         if (allocated > allowed) {
-            throw new AssertionError("an input of " + input.length + " bytes allocates " + allocated + " bytes; " + allowed + " are allowed");
+            throw new AssertionError("an input of " + input.length + " bytes allocates " + allocated + " bytes; "
+                    + allowed + " are allowed");
         }
     }
 

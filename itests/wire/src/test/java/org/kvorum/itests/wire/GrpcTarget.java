@@ -27,7 +27,9 @@ final class GrpcTarget implements FuzzTarget {
     private static final int MESSAGE_BYTES_MAX = 8192;
 
     private final Calls calls = new Calls();
-    private final List<RpcMethod> methods = calls.services().stream().flatMap(service -> service.methods().stream()).toList();
+    private final List<RpcMethod> methods = calls.services().stream()
+            .flatMap(service -> service.methods().stream())
+            .toList();
 
     @Override
     public void run(byte[] input) throws IOException {
@@ -37,8 +39,13 @@ final class GrpcTarget implements FuzzTarget {
         var limits = new GrpcLimits(MESSAGE_BYTES_MAX, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO);
         try (var connection = FramesTarget.connect(call -> new Served(call, method), limits)) {
             var head = FramesTarget.CALL + "000d" + FramesTarget.hex("grpc-encoding") + "04" + FramesTarget.hex("gzip");
-            connection.send(FramesTarget.frame(FramesTarget.HEADERS, FramesTarget.END_HEADERS, 1, HexFormat.of().parseHex(head)));
-            Consumer<ByteBuf> data = piece -> connection.send(FramesTarget.frame(FramesTarget.DATA, 0, 1, ByteBufUtil.getBytes(piece)));
+            connection.send(FramesTarget.frame(
+                    FramesTarget.HEADERS,
+                    FramesTarget.END_HEADERS,
+                    1,
+                    HexFormat.of().parseHex(head)));
+            Consumer<ByteBuf> data =
+                    piece -> connection.send(FramesTarget.frame(FramesTarget.DATA, 0, 1, ByteBufUtil.getBytes(piece)));
             if (kind == STREAM) {
                 in.inPieces(data);
             } else {
@@ -78,7 +85,8 @@ final class GrpcTarget implements FuzzTarget {
 
     @Override
     public long allowedBytes(byte[] input) {
-        // Five bytes are a whole call, of which the test makes a text. A compressed stream may contain a message of the largest size.
+        // Five bytes are a whole call, of which the test makes a text. A compressed stream may contain a message of the
+        // largest size.
         boolean stream = input.length > 1 && (input[1] & 0xff) % (STREAM + 1) == STREAM;
         return (256 << 10) + (stream ? 16_384L : 2048L) * input.length;
     }

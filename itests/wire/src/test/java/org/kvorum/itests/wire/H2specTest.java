@@ -2,6 +2,7 @@
 package org.kvorum.itests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,27 +15,42 @@ import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 
 /** Runs h2spec, the conformance tests for servers of HTTP/2 and HPACK, against the client port of a member. */
-@EnabledIfEnvironmentVariable(named = "KVORUM_H2SPEC", matches = ".+", disabledReason = "needs h2spec: set KVORUM_H2SPEC to the file that itests/wire/build-h2spec prints")
+@EnabledIfEnvironmentVariable(
+        named = "KVORUM_H2SPEC",
+        matches = ".+",
+        disabledReason = "needs h2spec: set KVORUM_H2SPEC to the file that itests/wire/build-h2spec prints")
 class H2specTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     void noCaseFails(String scheme, @TempDir Path directory) throws Exception {
         // Without a limit, h2spec skips the case that exceeds it.
-        var config = KvorumConfig.in(directory).clientUrls(scheme + "://127.0.0.1:0").flag("auto-tls", "true").flag("max-concurrent-streams", "100");
+        var config = KvorumConfig.in(directory)
+                .clientUrls(scheme + "://127.0.0.1:0")
+                .flag("auto-tls", "true")
+                .flag("max-concurrent-streams", "100");
         try (var server = KvorumServer.start(config)) {
-            var command = new ArrayList<>(List.of(System.getenv("KVORUM_H2SPEC"), "--strict", "--timeout=60", "--host=127.0.0.1", "--port=" + server.clientEndpoint().getPort()));
+            var command = new ArrayList<>(List.of(
+                    System.getenv("KVORUM_H2SPEC"),
+                    "--strict",
+                    "--timeout=60",
+                    "--host=127.0.0.1",
+                    "--port=" + server.clientEndpoint().getPort()));
             if (scheme.equals("https")) {
                 command.addAll(List.of("--tls", "--insecure"));
             }
             var report = directory.resolve("report");
-            var h2spec = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(report.toFile()).start();
+            var h2spec = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(report.toFile())
+                    .start();
             try {
                 h2spec.waitFor();
             } finally {
                 h2spec.destroyForcibly();
             }
             var text = Files.readString(report);
-            assertThat(text.substring(Math.max(0, text.indexOf("Failures:")))).contains("146 tests, 146 passed, 0 skipped, 0 failed");
+            assertThat(text.substring(Math.max(0, text.indexOf("Failures:"))))
+                    .contains("146 tests, 146 passed, 0 skipped, 0 failed");
         }
     }
 }

@@ -2,6 +2,7 @@
 package org.kvorum.itests.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,8 +38,10 @@ class Http1Test {
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> {
                     var cells = line.split(" *\\| ", -1);
-                    var request = REPETITION.matcher(cells[2])
-                            .replaceAll(found -> Matcher.quoteReplacement(found.group(2).repeat(Integer.parseInt(found.group(1)))))
+                    var request = REPETITION
+                            .matcher(cells[2])
+                            .replaceAll(found ->
+                                    Matcher.quoteReplacement(found.group(2).repeat(Integer.parseInt(found.group(1)))))
                             .replace("$GET", "GET /version HTTP/1.1~Host: a~")
                             .replace("$POST", "POST /v3/maintenance/status HTTP/1.1~Host: a~")
                             .replace("$CHUNKED", "Transfer-Encoding: chunked~")
@@ -65,7 +68,10 @@ class Http1Test {
                 // The server has closed the connection without reading everything.
             }
         }
-        return STATUS.matcher(received.toString(StandardCharsets.ISO_8859_1)).results().map(found -> found.group(1)).collect(Collectors.joining(" "));
+        return STATUS.matcher(received.toString(StandardCharsets.ISO_8859_1))
+                .results()
+                .map(found -> found.group(1))
+                .collect(Collectors.joining(" "));
     }
 
     /** The first request is valid, because etcd reads it with another parser, to choose between HTTP and gRPC. */
@@ -95,7 +101,10 @@ class Http1Test {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
+    @EnabledIfEnvironmentVariable(
+            named = "KVORUM_ETCDS",
+            matches = ".+",
+            disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
     void etcdAnswersAsInTheTable(@TempDir Path directory) throws Exception {
         var ports = FreePorts.of(2);
         var clients = "http://127.0.0.1:" + ports[0];
@@ -107,7 +116,8 @@ class Http1Test {
                         "--listen-peer-urls=http://127.0.0.1:" + ports[1])
                 .start();
         try (var log = etcd.errorReader(StandardCharsets.UTF_8)) {
-            assertThat(log.lines().anyMatch(line -> line.contains("serving client traffic"))).isTrue();
+            assertThat(log.lines().anyMatch(line -> line.contains("serving client traffic")))
+                    .isTrue();
             compare(ports[0], Row::etcd);
         } finally {
             etcd.destroyForcibly().waitFor();

@@ -26,7 +26,15 @@ import org.kvorum.wal.FileWalFactory;
  * change a byte, or begin the next segment. A log that opens must have the same content when it is opened again.
  */
 final class LogTarget implements FuzzTarget {
-    private static final int BYTES = 0, METADATA = 1, ENTRY = 2, HARD_STATE = 3, CRC = 4, SNAPSHOT = 5, ZEROS = 6, CHANGE = 7, SEGMENT = 8;
+    private static final int BYTES = 0,
+            METADATA = 1,
+            ENTRY = 2,
+            HARD_STATE = 3,
+            CRC = 4,
+            SNAPSHOT = 5,
+            ZEROS = 6,
+            CHANGE = 7,
+            SEGMENT = 8;
     private static final int SEGMENTS_MAX = 3;
     private static final WalOptions OPTIONS = new WalOptions(Path.of("/wal"), Path.of("/snap"), 4096, 5, 5, true);
 
@@ -38,7 +46,8 @@ final class LogTarget implements FuzzTarget {
         disk.createDirectories(OPTIONS.walDirectory());
         var crc = new CRC32C();
         for (int number = 0; number < SEGMENTS_MAX && in.hasMore(); number++) {
-            var name = HexFormat.of().toHexDigits((long) number) + "-" + HexFormat.of().toHexDigits((long) in.u8()) + ".wal";
+            var name = HexFormat.of().toHexDigits((long) number) + "-"
+                    + HexFormat.of().toHexDigits((long) in.u8()) + ".wal";
             try (var file = disk.openForWriting(OPTIONS.walDirectory().resolve(name))) {
                 file.write(segment(in, crc).nioBuffer(), 0);
             }
@@ -77,7 +86,11 @@ final class LogTarget implements FuzzTarget {
                 default -> {
                     var data = in.take(in.u8());
                     crc.update(data);
-                    var record = new WireWriter(32).varint(1, step).varintPresent(2, crc.getValue()).bytes(3, Bytes.wrap(data)).toBytes();
+                    var record = new WireWriter(32)
+                            .varint(1, step)
+                            .varintPresent(2, crc.getValue())
+                            .bytes(3, Bytes.wrap(data))
+                            .toBytes();
                     int pad = -record.length() & 7;
                     out.writeLongLE(record.length() | (pad == 0 ? 0 : (0x80L | pad) << 56));
                     out.writeBytes(record.toByteArray()).writeZero(pad);
@@ -101,7 +114,13 @@ final class LogTarget implements FuzzTarget {
             out.write(index == 1 ? 0 : index);
             add(out, CRC, Bytes.EMPTY);
             add(out, METADATA, Bytes.utf8("ids"));
-            add(out, SNAPSHOT, new WireWriter(8).varintPresent(1, index - 1).varintPresent(2, index - 1).toBytes());
+            add(
+                    out,
+                    SNAPSHOT,
+                    new WireWriter(8)
+                            .varintPresent(1, index - 1)
+                            .varintPresent(2, index - 1)
+                            .toBytes());
             add(out, ENTRY, RaftCodec.encode(Entry.normal(1, index, Bytes.utf8("command"))));
             add(out, HARD_STATE, RaftCodec.encode(new HardState(1, 1, index)));
             out.write(SEGMENT);

@@ -82,7 +82,8 @@ public final class LoggedFailures implements SLF4JServiceProvider {
         }
 
         @Override
-        protected void handleNormalizedLoggingCall(Level level, Marker marker, String message, Object[] arguments, @Nullable Throwable failure) {
+        protected void handleNormalizedLoggingCall(
+                Level level, Marker marker, String message, Object[] arguments, @Nullable Throwable failure) {
             if (failure != null) {
                 LAST.set(failure);
             }

@@ -45,7 +45,8 @@ final class PeerTarget implements FuzzTarget {
                 }
                 case MESSAGE -> check(RaftCodec.decodeMessage(Bytes.wrap(in.rest())));
                 case COMMAND -> Objects.requireNonNull(Envelope.decode(Bytes.wrap(in.rest())));
-                default -> Objects.requireNonNull(OTHER_DECODERS.get(kind - OTHERS).apply(Bytes.wrap(in.rest())));
+                default ->
+                    Objects.requireNonNull(OTHER_DECODERS.get(kind - OTHERS).apply(Bytes.wrap(in.rest())));
             }
         } catch (WireFormatException e) {
             // the documented refusal
@@ -84,7 +85,8 @@ final class PeerTarget implements FuzzTarget {
                 encoder.heartbeat(out);
                 seeds.add(FuzzInput.of(RaftCodec.encode(append).toByteArray(), MESSAGE));
             }
-            seeds.add(FuzzInput.of(ByteBufUtil.getBytes(out), kind == StreamKind.APPEND ? APPEND_STREAM : MESSAGE_STREAM, 0));
+            seeds.add(FuzzInput.of(
+                    ByteBufUtil.getBytes(out), kind == StreamKind.APPEND ? APPEND_STREAM : MESSAGE_STREAM, 0));
         }
         return seeds;
     }

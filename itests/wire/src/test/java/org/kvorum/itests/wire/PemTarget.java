@@ -12,10 +12,10 @@ import org.kvorum.tls.Pem;
 
 /** Files with certificates and keys. The input is either the file, or the content of one block, because a search cannot guess Base64. */
 final class PemTarget implements FuzzTarget {
-    private static final List<String> LABELS = List.of("", "CERTIFICATE", "PUBLIC KEY", "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
+    private static final List<String> LABELS =
+            List.of("", "CERTIFICATE", "PUBLIC KEY", "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
 
-    private static final String CERTIFICATE =
-"""
+    private static final String CERTIFICATE = """
 -----BEGIN CERTIFICATE-----
 MIIBfzCCASSgAwIBAgIURzWy02SEPKtmspWzX0qfOSPYhuQwCgYIKoZIzj0EAwIw
 DDEKMAgGA1UEAwwBeDAeFw0yNjEyMjYwNTAzNTVaFw0yNjEyMjgwNTAzNTVaMAwx
@@ -34,7 +34,8 @@ HBVLnnnOsan60RwjZWyYJAIhAL5VALvAnm1DQqATM7TYHYknm44hSfvEumEQHf/+
     }
 
     private static byte[] file(String label, byte[] content) {
-        var text = "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + label + "-----\n";
+        var text = "-----BEGIN " + label + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END "
+                + label + "-----\n";
         return label.isEmpty() ? content : text.getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -42,7 +43,8 @@ HBVLnnnOsan60RwjZWyYJAIhAL5VALvAnm1DQqATM7TYHYknm44hSfvEumEQHf/+
     public void run(byte[] input) {
         var in = new FuzzInput(input);
         var file = file(LABELS.get(in.u8() % LABELS.size()), in.rest());
-        for (var reader : List.<Reader>of(Pem::certificates, Pem::publicKey, computes(input) ? Pem::keyPair : Pem::key)) {
+        for (var reader :
+                List.<Reader>of(Pem::certificates, Pem::publicKey, computes(input) ? Pem::keyPair : Pem::key)) {
             try {
                 Objects.requireNonNull(reader.read(file));
             } catch (GeneralSecurityException e) {

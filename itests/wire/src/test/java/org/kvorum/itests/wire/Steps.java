@@ -65,12 +65,15 @@ public final class Steps extends ClassLoader {
 
     private static byte[] counting(ClassReader reader) {
         var writer = new ClassWriter(0);
-        reader.accept(new ClassVisitor(Opcodes.ASM9, writer) {
-            @Override
-            public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
-                return new Counting(super.visitMethod(access, name, type, signature, thrown));
-            }
-        }, 0);
+        reader.accept(
+                new ClassVisitor(Opcodes.ASM9, writer) {
+                    @Override
+                    public MethodVisitor visitMethod(
+                            int access, String name, String type, String signature, String[] thrown) {
+                        return new Counting(super.visitMethod(access, name, type, signature, thrown));
+                    }
+                },
+                0);
         return writer.toByteArray();
     }
 

@@ -10,8 +10,17 @@ import org.kvorum.rpc.http.EchoPages;
 
 /** A connection of HTTP/1.1 whose pages repeat their requests. The input is either its bytes from the start, or those after a valid request for a WebSocket. */
 final class WebSocketTarget implements FuzzTarget {
-    static final String UPGRADE = "GET /s HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Protocol: Bearer, t\r\nCookie: a=b; token=t\r\n\r\n";
+    static final String UPGRADE = """
+            GET /s HTTP/1.1\r
+            Host: a\r
+            Connection: Upgrade\r
+            Upgrade: websocket\r
+            Sec-WebSocket-Version: 13\r
+            Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+            Sec-WebSocket-Protocol: Bearer, t\r
+            Cookie: a=b; token=t\r
+            \r
+            """;
 
     static Connection connect() {
         return connect(Connection.MEMORY_BYTES);
@@ -47,10 +56,23 @@ final class WebSocketTarget implements FuzzTarget {
     @Override
     public List<byte[]> seeds() {
         return List.of(
-                HexFormat.of().parseHex("0000" + "01810000000061" + "898000000000" + "80810102030462" + "88820000000003e8"),
+                HexFormat.of()
+                        .parseHex("0000" + "01810000000061" + "898000000000" + "80810102030462" + "88820000000003e8"),
                 FuzzInput.of(bytes(UPGRADE), 1, 0),
-                FuzzInput.of(bytes("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\naHEAD http://a/b?c=%41 HTTP/1.0\n\n"), 1, 0),
-                FuzzInput.of(bytes("POST /s HTTP/1.1\r\nHost: a\r\nA: b\r\n c\r\nTransfer-Encoding: chunked\r\n\r\n1;x\r\na\r\n0\r\nT: 1\r\n\r\n"), 1, 7),
-                FuzzInput.of(bytes("OPTIONS * HTTP/1.1\nHost:\n\nCONNECT a:1 HTTP/1.1\n\nGET /w HTTP/1.1\nHost:\n\nGET / HTTP/1.0\n\n"), 1, 0));
+                FuzzInput.of(
+                        bytes(
+                                "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\naHEAD http://a/b?c=%41 HTTP/1.0\n\n"),
+                        1,
+                        0),
+                FuzzInput.of(
+                        bytes(
+                                "POST /s HTTP/1.1\r\nHost: a\r\nA: b\r\n c\r\nTransfer-Encoding: chunked\r\n\r\n1;x\r\na\r\n0\r\nT: 1\r\n\r\n"),
+                        1,
+                        7),
+                FuzzInput.of(
+                        bytes(
+                                "OPTIONS * HTTP/1.1\nHost:\n\nCONNECT a:1 HTTP/1.1\n\nGET /w HTTP/1.1\nHost:\n\nGET / HTTP/1.0\n\n"),
+                        1,
+                        0));
     }
 }

@@ -24,7 +24,9 @@ public final class EchoPages {
         return switch (exchange.path()) {
             case "/s" -> stream(exchange);
             case "/w" -> HttpBody.IGNORED;
-            case "/" -> new WholeBody(1024, body -> exchange.answer(200, "text/plain", body), refusal -> exchange.text(413, refusal));
+            case "/" ->
+                new WholeBody(
+                        1024, body -> exchange.answer(200, "text/plain", body), refusal -> exchange.text(413, refusal));
             default -> {
                 var unused = exchange.query();
                 exchange.redirect(HttpEndpoints.clean(exchange.rawPath()));

@@ -23,7 +23,8 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
  */
 public final class JsonTarget implements FuzzTarget {
     private final JsonMessages messages = new JsonMessages();
-    private final List<Descriptor> types = Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+    private final List<Descriptor> types = Stream.of(
+                    RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .flatMap(service -> service.getMethods().stream())
             .map(MethodDescriptor::getInputType)
@@ -40,7 +41,8 @@ public final class JsonTarget implements FuzzTarget {
             var objects = new JsonObjects();
             var refused = new boolean[1];
             // A stream ends with its first error.
-            in.inPieces(piece -> objects.feed(Bytes.wrap(ByteBufUtil.getBytes(piece))).forEach(json -> refused[0] = refused[0] || !convert(type, json)));
+            in.inPieces(piece -> objects.feed(Bytes.wrap(ByteBufUtil.getBytes(piece)))
+                    .forEach(json -> refused[0] = refused[0] || !convert(type, json)));
         }
     }
 
@@ -76,7 +78,12 @@ public final class JsonTarget implements FuzzTarget {
         for (int type = 0; type < types.size(); type++) {
             seeds.add(FuzzInput.of(Bytes.utf8(example(types.get(type), 3)).toByteArray(), type, 0));
         }
-        seeds.add(FuzzInput.of(Bytes.utf8("{\"key\":\"YQ\\n\",\"x\":[\"}\",null]} {\"limit\":1e2}").toByteArray(), 0, 1, 5));
+        seeds.add(FuzzInput.of(
+                Bytes.utf8("{\"key\":\"YQ\\n\",\"x\":[\"}\",null]} {\"limit\":1e2}")
+                        .toByteArray(),
+                0,
+                1,
+                5));
         return seeds;
     }
 
@@ -84,15 +91,19 @@ public final class JsonTarget implements FuzzTarget {
     private static String example(Descriptor type, int depth) {
         var fields = new LinkedHashMap<Object, String>();
         for (var field : depth == 0 ? List.<FieldDescriptor>of() : type.getFields()) {
-            var value = switch (field.getJavaType()) {
-                case MESSAGE -> example(field.getMessageType(), depth - 1);
-                case BYTE_STRING, STRING -> "\"YQ==\"";
-                case BOOLEAN -> "true";
-                case ENUM -> "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
-                default -> "1";
-            };
+            var value =
+                    switch (field.getJavaType()) {
+                        case MESSAGE -> example(field.getMessageType(), depth - 1);
+                        case BYTE_STRING, STRING -> "\"YQ==\"";
+                        case BOOLEAN -> "true";
+                        case ENUM ->
+                            "\"" + field.getEnumType().getValues().get(0).getName() + "\"";
+                        default -> "1";
+                    };
             var oneof = field.getContainingOneof();
-            fields.putIfAbsent(oneof == null ? field : oneof, "\"" + field.getName() + "\":" + (field.isRepeated() ? "[" + value + "]" : value));
+            fields.putIfAbsent(
+                    oneof == null ? field : oneof,
+                    "\"" + field.getName() + "\":" + (field.isRepeated() ? "[" + value + "]" : value));
         }
         return "{" + String.join(",", fields.values()) + "}";
     }

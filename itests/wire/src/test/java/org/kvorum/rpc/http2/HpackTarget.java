@@ -36,7 +36,8 @@ public final class HpackTarget implements FuzzTarget {
             }
             var expected = new HashMap<String, String>();
             try {
-                control.decodeHeaders(1, Unpooled.wrappedBuffer(block)).forEach(field -> expected.put(text(field.getKey()), text(field.getValue())));
+                control.decodeHeaders(1, Unpooled.wrappedBuffer(block))
+                        .forEach(field -> expected.put(text(field.getKey()), text(field.getValue())));
             } catch (Http2Exception e) {
                 // Netty also refuses empty names while it decodes.
                 if (head.isValidRequest() || head.isValidTrailers()) {
@@ -45,7 +46,9 @@ public final class HpackTarget implements FuzzTarget {
                 return;
             }
             // Cookies are joined.
-            expected.computeIfPresent("cookie", (name, last) -> head.headers().getOrDefault(name, "").endsWith(last) ? head.header(name) : last);
+            expected.computeIfPresent(
+                    "cookie",
+                    (name, last) -> head.headers().getOrDefault(name, "").endsWith(last) ? head.header(name) : last);
             if ((head.isValidRequest() || head.isValidTrailers()) && !expected.equals(head.headers())) {
                 throw new AssertionError(head.headers() + " instead of " + expected);
             }
@@ -66,7 +69,9 @@ public final class HpackTarget implements FuzzTarget {
     public List<byte[]> seeds() {
         // The requests of RFC 7541, appendix C.4, and a cookie that is named again
         return List.of(
-                HexFormat.of().parseHex("11828684418cf1e3c2e5f23a6ba0ab90f4ff" + "0c828684be5886a8eb10649cbf" + "18828785bf408825a849e95ba97d7f8925a849e95bb8e8b4bf"),
+                HexFormat.of()
+                        .parseHex("11828684418cf1e3c2e5f23a6ba0ab90f4ff" + "0c828684be5886a8eb10649cbf"
+                                + "18828785bf408825a849e95ba97d7f8925a849e95bb8e8b4bf"),
                 HexFormat.of().parseHex("0d3fe11f8286846003613d62bebe"));
     }
 }
