@@ -61,8 +61,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.80.0</palantir.version>
 
-    <netty.version>4.2.18.Final</netty.version>
-    <netty.tcnative.version>2.0.84.Final</netty.tcnative.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
     <!-- the protoc plugin of later releases is missing -->
     <grpc.version>1.83.1</grpc.version>
     <perfmark.version>0.27.0</perfmark.version>

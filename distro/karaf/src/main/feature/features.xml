@@ -10,20 +10,20 @@
     <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>
     <bundle dependency="true">mvn:com.h2database/h2-mvstore/2.4.240</bundle>
     <bundle dependency="true">mvn:com.google.code.findbugs/jsr305/3.0.2</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-common/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-handler/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.18.Final</bundle>
-    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.84.Final/jar/linux-x86_64</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.84.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.18.Final</bundle>
-    <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.18.Final/jar/linux-x86_64</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.18.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-common/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-handler/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.22.Final</bundle>
+    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.86.Final/jar/linux-x86_64</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.22.Final</bundle>
+    <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-x86_64</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.10</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth/${project.version}</bundle>
@@ -69,20 +69,20 @@
     <bundle dependency="true">mvn:dev.failsafe/failsafe/3.3.2</bundle>
     <bundle dependency="true">mvn:com.google.guava/failureaccess/1.0.3</bundle>
     <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-dns/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-socks/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-common/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-handler/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-handler-proxy/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-resolver-dns/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport/4.2.18.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.18.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-dns/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-codec-socks/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-common/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-handler/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-handler-proxy/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-resolver-dns/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.grpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.jetcd/${project.version}</bundle>
     <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.36.2</bundle>
