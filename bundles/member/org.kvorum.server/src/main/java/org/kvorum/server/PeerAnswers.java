@@ -2,6 +2,7 @@
 package org.kvorum.server;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvHash;
@@ -10,6 +11,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
@@ -69,7 +71,9 @@ final class PeerAnswers implements PeerService {
                     .run(request, auth.identify(token, ""), false, caller -> member.promotion
                             .promoteForPeer(memberId)
                             .toCompletableFuture())
-                    .exceptionally(refusal -> new PromoteReply.Failed());
+                    .exceptionallyCompose(failure -> failure instanceof RequestException
+                            ? CompletableFuture.completedFuture(new PromoteReply.Failed())
+                            : CompletableFuture.failedFuture(failure));
         });
     }
 

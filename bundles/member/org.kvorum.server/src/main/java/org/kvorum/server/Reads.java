@@ -17,6 +17,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyGroup;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.Touch;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.apply.Transactions;
 
@@ -85,37 +86,34 @@ final class Reads {
 
     /** Looks up a lease; the leader may know keys that the admission has not seen. */
     CompletableFuture<Lessor.LeaseInfo> lease(long id, boolean keys, Caller caller) {
-        return unless(null, () -> member.leaseKeeping.timeToLive(id, keys)).thenApply(lease -> {
+        if (member.isOver()) {
+            return stopped();
+        }
+        return member.leaseKeeping.timeToLive(id, keys).thenApply(lease -> {
             require(member.permissions.checkReads(lease.keys(), caller));
             return lease;
         });
     }
 
     CompletableFuture<Long> renewLease(long id) {
-        return unless(null, () -> member.leaseKeeping.renew(id));
+        return member.isOver() ? stopped() : member.leaseKeeping.renew(id);
     }
 
     /** Returns the ids of all leases, if the caller may read their keys. */
     CompletableFuture<List<Long>> leaseIds(Caller caller) {
-        var lessor = member.state.lessor();
-        ErrorCode refusal = null;
-        var ids = lessor.leases();
-        if (member.state.auth().checkRoot(caller) != null) {
-            refusal = member.permissions.checkReads(
-                    ids.stream()
-                            .flatMap(id -> lessor.lookup(id).stream())
-                            .flatMap(lease -> lease.keys().stream())
-                            .toList(),
-                    caller);
-        }
-        return unless(refusal, () -> CompletableFuture.completedFuture(ids));
-    }
-
-    private <T> CompletableFuture<T> unless(@Nullable ErrorCode refusal, Supplier<CompletableFuture<T>> request) {
         if (member.isOver()) {
             return stopped();
         }
-        return refusal == null ? request.get() : CompletableFuture.failedFuture(new RequestException(refusal));
+        var lessor = member.state.lessor();
+        var ids = lessor.leases();
+        if (member.state.auth().checkRoot(caller) != null) {
+            require(member.permissions.check(
+                    ids.stream()
+                            .flatMap(id -> Touch.ofLease(Touch.Kind.READ, id).stream())
+                            .toList(),
+                    caller));
+        }
+        return CompletableFuture.completedFuture(ids);
     }
 
     private static <T> CompletableFuture<T> stopped() {

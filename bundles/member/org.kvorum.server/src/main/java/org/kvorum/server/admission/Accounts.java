@@ -136,7 +136,7 @@ final class Accounts {
             charge(prefixes.of(group), receipt, caller, size);
         }
         receipt.user.bytes(size);
-        return current == Limits.NONE ? null : hold(request, touches, caller, receipt, current);
+        return current.isEmpty() ? null : hold(request, touches, caller, receipt, current);
     }
 
     private static long size(Touch touch) {
@@ -149,7 +149,7 @@ final class Accounts {
     private Receipt receipt(Request request, Caller caller, Bytes group) {
         var call = caller.call();
         var user = of(caller);
-        boolean renewal = request.method() == Method.LEASE_KEEP_ALIVE;
+        boolean renewal = request.method().equals(Method.LEASE_KEEP_ALIVE);
         if (call != null && call.receipt() instanceof Receipt known && known.user == user) {
             if (call.hasManyMessages()) {
                 user.call(ticker, renewal);
@@ -184,9 +184,9 @@ final class Accounts {
     private @Nullable Hold hold(Request request, List<Touch> touches, Caller caller, Receipt receipt, Limits current) {
         var hold = new Hold();
         try {
-            if (request.method() == Method.LEASE_GRANT
+            if (request.method().equals(Method.LEASE_GRANT)
                     && 0 < receipt.user.limit().leases()) {
-                receipt.user.beginGrant(id -> permissions.lessor().lookup(id).isPresent());
+                receipt.user.beginGrant(permissions.lessor()::exists);
                 hold.releases.add(result ->
                         receipt.user.endGrant(result instanceof ApplyResult.LeaseGranted granted ? granted.id() : 0));
             }

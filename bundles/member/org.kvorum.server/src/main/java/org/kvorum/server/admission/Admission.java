@@ -60,19 +60,20 @@ public final class Admission implements AutoCloseable {
         this.accounts = new Accounts(
                 permissions, store, environment.ticker(), metrics, settings.get(Setting.METRICS_WITH_NAMES));
         this.limits = new LimitsFile(accounts::limit, environment);
-        var file = settings.get(Setting.AUDIT_LOG);
         try {
             limits.open(settings.get(Setting.LIMITS_FILE));
+            var file = settings.get(Setting.AUDIT_LOG);
             this.audit = file.isEmpty()
                     ? null
-                    : new AuditLog(
-                            file,
-                            AuditPolicy.parse(settings.get(Setting.AUDIT_POLICY)),
-                            permissions,
-                            metrics,
-                            environment);
-        } catch (UncheckedIOException e) {
+                    : openAudit(file, AuditPolicy.parse(settings.get(Setting.AUDIT_POLICY)), environment, metrics);
+        } catch (IOException | UncheckedIOException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private AuditLog openAudit(String file, AuditPolicy policy, Environment environment, Metrics metrics) {
+        try {
+            return new AuditLog(file, policy, permissions, metrics, environment);
         } catch (IOException e) {
             throw new StartException("cannot write the audit log " + file + ": " + FileFailure.reason(e), e);
         }

@@ -109,7 +109,7 @@ final class AuditLog implements AutoCloseable {
             this.caller = caller;
             boolean changes = select(true);
             boolean hasKeys = select(false) || changes;
-            boolean writes = request.method().writes() && request.method() != Method.TXN;
+            boolean writes = request.method().writes() && !request.method().equals(Method.TXN);
             this.included = hasKeys ? !reasons.isEmpty() : policy.includes(caller.clientName(), writes);
         }
 
@@ -143,7 +143,7 @@ final class AuditLog implements AutoCloseable {
             if (!included && !denied) {
                 return;
             }
-            boolean login = failure == null && request.method() == Method.AUTHENTICATE;
+            boolean login = failure == null && request.method().equals(Method.AUTHENTICATE);
             boolean cheap = denied || code == ErrorCode.LIMIT_REACHED || (permissions.isStranger(caller) && !login);
             if (!cheap || floods.allows(cut(Accounts.client(caller), FIELD_CHARS_MAX))) {
                 add(line(answer, failure == null ? null : RpcException.of(failure), cheap));

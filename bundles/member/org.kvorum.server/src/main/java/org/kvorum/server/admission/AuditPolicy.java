@@ -2,6 +2,7 @@
 package org.kvorum.server.admission;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.text.FileFailure;
 
 /**
  * Selects the requests for the audit log.
@@ -35,12 +37,12 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
     /**
      * A rule.
      *
-     * @param users the users for whom it applies; empty for all
+     * @param users the users for whom it applies; empty or {@code *} for all
      * @param prefixes the keys for which it applies; empty for all requests
      */
     record Rule(Level level, List<String> users, List<KeyRange> prefixes) {
         private boolean isFor(String user) {
-            return users.isEmpty() || users.contains(user);
+            return users.isEmpty() || users.contains(user) || users.contains(Limits.EVERYBODY);
         }
 
         private boolean selects(boolean write) {
@@ -67,6 +69,8 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
                     AuditPolicy::of);
         } catch (NoSuchFileException e) {
             throw new IOException("--audit-policy: \"" + text + "\" is neither none, writes or all, nor a file", e);
+        } catch (FileSystemException e) {
+            throw new IOException("--audit-policy: " + FileFailure.text(e), e);
         }
     }
 
@@ -81,8 +85,8 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
                                         .toList()))
                         .toList(),
                 file.isTrue("blocks"),
-                (int) file.count("fileMegabytes", FILE_MEGABYTES),
-                (int) file.count("files", FILES));
+                (int) Math.min(Integer.MAX_VALUE, file.count("fileMegabytes", FILE_MEGABYTES)),
+                (int) Math.min(Integer.MAX_VALUE, file.count("files", FILES)));
     }
 
     private static Level level(String name) {

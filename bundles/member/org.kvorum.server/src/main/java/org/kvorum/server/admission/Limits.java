@@ -27,7 +27,7 @@ record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
     /** No limits. */
     static final Limits NONE = new Limits(Map.of(), Map.of());
 
-    private static final String EVERYBODY = "*";
+    static final String EVERYBODY = "*";
 
     private static final Set<String> FOR_BOTH = Set.of("requestsPerSecond", "bytesPerSecond", "largeReads");
     private static final Set<String> FOR_USERS = Set.of("watches", "leases");
@@ -72,7 +72,7 @@ record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
     private static Limit limit(RuleObject rule) {
         boolean ofUsers = rule.has("users");
         if (ofUsers == rule.has("prefixes")) {
-            throw new IllegalArgumentException("each rule needs either \"users\" or \"prefixes\"");
+            throw new IllegalArgumentException("each rule needs either \"users\" or \"prefixes\", but not both");
         }
         var wrong = new HashSet<>(ofUsers ? FOR_PREFIXES : FOR_USERS);
         wrong.removeIf(name -> !rule.has(name));
@@ -88,6 +88,10 @@ record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
                 rule.count("leases", 0),
                 rule.count("keys", 0),
                 rule.count("storedBytes", 0));
+    }
+
+    boolean isEmpty() {
+        return users.isEmpty() && prefixes.isEmpty();
     }
 
     Limit ofUser(String name) {

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -34,10 +35,40 @@ final class RuleObject {
      */
     static <T> T read(String where, String text, Set<String> names, Function<RuleObject, T> reader) throws IOException {
         try {
-            return reader.apply(new RuleObject(JsonParser.parseString(text).getAsJsonObject(), names));
-        } catch (JsonParseException | IllegalStateException | IllegalArgumentException e) {
+            return reader.apply(new RuleObject(object("the file", JsonParser.parseString(text)), names));
+        } catch (JsonParseException e) {
+            var cause = e.getCause() == null ? e : e.getCause();
+            throw new IOException(
+                    where + ": not valid JSON: "
+                            + String.valueOf(cause.getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""),
+                    e);
+        } catch (IllegalArgumentException e) {
             throw new IOException(where + ": " + e.getMessage(), e);
         }
+    }
+
+    private static JsonObject object(String what, JsonElement value) {
+        require(value.isJsonObject(), what, "an object", value);
+        return value.getAsJsonObject();
+    }
+
+    private static String text(String what, JsonElement value) {
+        require(value instanceof JsonPrimitive plain && plain.isString(), what, "a text in quotation marks", value);
+        return value.getAsString();
+    }
+
+    private static void require(boolean valid, String what, String expected, JsonElement value) {
+        if (!valid) {
+            throw new IllegalArgumentException(what + " must be " + expected + ", but is "
+                    + (value.isJsonNull() ? "empty; is there a comma too many?" : value));
+        }
+    }
+
+    private static String quoted(String name) {
+        return '"' + name + '"';
     }
 
     /** Returns whether there is a value. */
@@ -47,22 +78,27 @@ final class RuleObject {
 
     /** Returns the objects of a list. */
     List<RuleObject> objects(String name, Set<String> names) {
-        return list(name, element -> new RuleObject(element.getAsJsonObject(), names));
+        return list(name, element -> new RuleObject(object("each element of " + quoted(name), element), names));
     }
 
     /** Returns a list of texts; empty if it is missing. */
     List<String> texts(String name) {
-        return list(name, JsonElement::getAsString);
+        return list(name, element -> text("each element of " + quoted(name), element));
     }
 
     /** Returns a text; empty if it is missing. */
     String text(String name) {
-        return json.has(name) ? json.get(name).getAsString() : "";
+        return json.has(name) ? text(quoted(name), json.get(name)) : "";
     }
 
     /** Returns whether the value is {@code true}. */
     boolean isTrue(String name) {
-        return json.has(name) && json.get(name).getAsBoolean();
+        var value = json.get(name);
+        if (value == null) {
+            return false;
+        }
+        require(value instanceof JsonPrimitive plain && plain.isBoolean(), quoted(name), "true or false", value);
+        return value.getAsBoolean();
     }
 
     /** Returns a whole number above 0, or the default if it is missing. */
@@ -70,16 +106,21 @@ final class RuleObject {
         if (!json.has(name)) {
             return otherwise;
         }
-        long value = json.get(name).getAsBigDecimal().longValueExact();
-        if (value <= 0) {
-            throw new IllegalArgumentException("\"" + name + "\" must be above 0, but is " + value);
-        }
-        return value;
+        var value = json.get(name);
+        require(
+                value.toString().matches("[1-9][0-9]{0,17}"),
+                quoted(name),
+                "a whole number above 0, without a unit",
+                value);
+        return value.getAsLong();
     }
 
     private <T> List<T> list(String name, Function<JsonElement, T> reader) {
-        return json.has(name)
-                ? json.getAsJsonArray(name).asList().stream().map(reader).toList()
-                : List.of();
+        var value = json.get(name);
+        if (value == null) {
+            return List.of();
+        }
+        require(value.isJsonArray(), quoted(name), "a list in square brackets", value);
+        return value.getAsJsonArray().asList().stream().map(reader).toList();
     }
 }

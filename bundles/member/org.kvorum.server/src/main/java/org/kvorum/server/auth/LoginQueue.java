@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.auth;
 
+import java.util.Objects;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,9 +51,9 @@ final class LoginQueue<T> {
             return null;
         }
         var host = hosts.keySet().iterator().next();
-        var names = hosts.remove(host);
+        var names = Objects.requireNonNull(hosts.remove(host));
         var name = names.keySet().iterator().next();
-        var logins = names.remove(name);
+        var logins = Objects.requireNonNull(names.remove(name));
         var login = logins.remove();
         if (!logins.isEmpty()) {
             names.put(name, logins);

@@ -29,7 +29,7 @@ import org.kvorum.command.TxnRequest;
 
 final class AuditLogTest extends Guarded {
     private static final String SECRET = """
-            {"rules": [{"level": "none", "prefixes": ["/quiet/"]}, {"level": "writes", "prefixes": ["/secret/"]}]}""";
+            {"rules": [{"level": "none", "prefixes": ["/quiet/"]}, {"level": "writes", "users": ["*"], "prefixes": ["/secret/"]}]}""";
 
     private void start(String policy) throws Exception {
         cluster.with("audit-log", directory.resolve("audit").toString())

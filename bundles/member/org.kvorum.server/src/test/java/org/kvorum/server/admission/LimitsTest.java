@@ -239,11 +239,26 @@ final class LimitsTest extends Guarded {
     @Test
     void invalidRulesAreExplained() {
         Map.of(
-                        "{\"users\": [\"a\"], \"keys\": 1}", "limits.json: [keys] can only be limited for \"prefixes\"",
-                        "{\"keys\": 1}", "either \"users\" or \"prefixes\"",
-                        "{\"users\": [\"a\"], \"watches\": 0}", "must be above 0",
-                        "{\"users\": [\"a\", \"a\"]}", "two rules",
-                        "{\"user\": [\"a\"]}", "unknown name \"user\"")
+                        "{\"users\": [\"a\"], \"keys\": 1}",
+                        "limits.json: [keys] can only be limited for \"prefixes\"",
+                        "{\"keys\": 1}",
+                        "either \"users\" or \"prefixes\"",
+                        "{\"users\": [\"a\"], \"watches\": 0}",
+                        "a whole number above 0",
+                        "{\"users\": \"a\"}",
+                        "\"users\" must be a list in square brackets, but is \"a\"",
+                        "{\"prefixes\": [\"a\"], \"storedBytes\": \"5MB\"}",
+                        "\"storedBytes\" must be a whole number",
+                        "{\"users\": [\"a\"], \"watches\": 1.5}",
+                        "\"watches\" must be a whole number",
+                        "{\"users\": [\"a\"]},",
+                        "a comma too many",
+                        "{",
+                        "not valid JSON",
+                        "{\"users\": [\"a\", \"a\"]}",
+                        "two rules",
+                        "{\"user\": [\"a\"]}",
+                        "unknown name \"user\"")
                 .forEach((rule, text) -> assertThatThrownBy(
                                 () -> Limits.parse("limits.json", "{\"limits\": [" + rule + "]}"))
                         .hasMessageContaining(text));
