@@ -68,7 +68,11 @@ public final class Pem {
                 return Der.read("tls: failed to parse public key", () -> Keys.publicKeyOfFile(block.getContent()));
             }
         }
-        return certificates(pem).get(0).getPublicKey();
+        var key = certificates(pem).get(0).getPublicKey();
+        if (key == null) {
+            throw new InvalidKeySpecException("tls: the key of the certificate is not for RSA, ECDSA or Ed25519");
+        }
+        return key;
     }
 
     /** Reads the first private key: RSA, ECDSA or Ed25519, as PKCS #8, PKCS #1 or SEC 1, without a password. The content shows the format, not the label. */
