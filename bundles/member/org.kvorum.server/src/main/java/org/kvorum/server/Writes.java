@@ -19,6 +19,7 @@ import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.Command;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.PutRequest;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.lease.LeaseExpiry;
 import org.kvorum.server.log.AttendedProposal;
@@ -37,6 +38,7 @@ final class Writes implements LeaseExpiry.Log {
     private static final long APPLY_LAG_MAX = 50_000;
 
     private final MemberAssembly member;
+    private final Deletions deletions = new Deletions();
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean voter;
@@ -69,7 +71,10 @@ final class Writes implements LeaseExpiry.Log {
             var withId = new LeaseGrantRequest(grant.ttlSeconds(), member.ids.next() & Long.MAX_VALUE);
             return submit(withId, caller);
         }
-        return submit(command, caller);
+        return command instanceof PutRequest
+                ? submit(command, caller)
+                : deletions.propose(
+                        command, member.state.store(), member.environment.memory(), () -> submit(command, caller));
     }
 
     /** Starts a change of a client that is not a command, such as one of the membership, unless this member takes no writes. */

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.Backend;
@@ -33,8 +34,8 @@ final class HeapLessor implements Lessor {
     /** The heap size of a lease, its id, and its entries in the map and in the expiry heap. */
     private static final int LEASE_BYTES = 160;
 
-    /** The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. */
-    private static final int ATTACHMENT_BYTES = 104;
+    /** The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. An expiry cannot be refused, so it includes the deletion. */
+    private static final int ATTACHMENT_BYTES = 104 + KvStore.DELETION_BYTES;
 
     /** The remaining time of a lease that does not expire: the longest possible duration. */
     private static final long FOREVER_SECONDS = Long.MAX_VALUE / SECOND_NANOS;

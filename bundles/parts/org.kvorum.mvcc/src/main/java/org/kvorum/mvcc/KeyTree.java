@@ -9,11 +9,15 @@ import org.kvorum.bytes.Bytes;
  * place; other nodes are copied first, together with the path to them. Another value of an existing key changes only its entry. One thread.
  */
 final class KeyTree {
+    /** {@link org.kvorum.api.kv.KvStore#DELETION_BYTES} is enough for keys up to this length. */
+    private static final int SHORT_KEY_BYTES = 64;
+
     private static final int FANOUT = IndexNode.FANOUT;
 
     private IndexNode root;
     private long edit;
     private long bytes;
+    private long longKeyBytes;
 
     /** Creates an empty tree. */
     KeyTree() {
@@ -24,6 +28,15 @@ final class KeyTree {
     /** Estimates the heap size of the index, with the history. */
     long bytes() {
         return bytes;
+    }
+
+    /** Returns the heap that a deletion of all keys needs for their length. It copies each key to a record, to an event, and to a page of the engine. */
+    long deletionBytes() {
+        return 3 * longKeyBytes;
+    }
+
+    private static int excess(int keyLength) {
+        return Math.max(0, keyLength - SHORT_KEY_BYTES);
     }
 
     /** Returns the root with all changes so far. Later changes may modify it. */
@@ -45,6 +58,7 @@ final class KeyTree {
     void add(@Nullable KeyEntry entry, KeyState change) {
         if (entry == null) {
             bytes += change.bytes();
+            longKeyBytes += excess(change.key().length);
             put(change);
             return;
         }
@@ -91,6 +105,7 @@ final class KeyTree {
     void remove(Bytes key) {
         root = root.editable(edit);
         remove(root, key);
+        longKeyBytes -= excess(key.length());
         while (root instanceof IndexBranch branch && branch.size == 1) {
             root = branch.children[0];
         }

@@ -59,9 +59,9 @@ final class RevisionWriter {
         return tree.root();
     }
 
-    /** Estimates the heap size of the index. */
+    /** Estimates the heap size of the index, with room to delete its long keys. */
     long indexBytes() {
-        return tree.bytes();
+        return tree.bytes() + tree.deletionBytes();
     }
 
     /** Returns the current index as an immutable version. */

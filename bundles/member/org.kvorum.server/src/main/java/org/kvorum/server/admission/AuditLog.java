@@ -27,8 +27,10 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.command.KeyRange;
+import org.kvorum.command.RequestOp;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.Touch;
+import org.kvorum.command.TxnRequest;
 import org.kvorum.server.auth.Permissions;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.JsonString;
@@ -44,6 +46,7 @@ final class AuditLog implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;
     private static final int FIELD_CHARS_MAX = 256;
     private static final int REFUSED_CHARS_MAX = 512;
+    private static final int CHANGED_CHARS_MAX = 4096;
     private static final Duration FLOOD_INTERVAL = Duration.ofMinutes(1);
 
     private static final Set<ErrorCode> DENIALS = Set.of(
@@ -147,6 +150,48 @@ final class AuditLog implements AutoCloseable {
             boolean cheap = denied || code == ErrorCode.LIMIT_REACHED || (permissions.isStranger(caller) && !login);
             if (!cheap || floods.allows(cut(Accounts.client(caller), FIELD_CHARS_MAX))) {
                 add(line(answer, failure == null ? null : RpcException.of(failure), cheap));
+            }
+            if (request.command() instanceof TxnRequest txn
+                    && answer instanceof ApplyResult.Kv kv
+                    && kv.result() instanceof WriteResult.Txn result
+                    && request.text().get().endsWith("... ")) {
+                var keys = new StringBuilder();
+                addChanges(txn, result, keys);
+                continueWith(keys, result.revision());
+            }
+        }
+
+        /** Lists what a transaction has really changed, because its text was cut. These lines cost their client space in the database, so it cannot flood with them. */
+        private void addChanges(TxnRequest txn, WriteResult.Txn result, StringBuilder keys) {
+            var branch = result.succeeded() ? txn.success() : txn.failure();
+            for (int i = 0; i < result.responses().size(); i++) {
+                var response = result.responses().get(i);
+                KeyRange changed = null;
+                if (branch.get(i) instanceof RequestOp.Put put) {
+                    changed = KeyRange.single(put.request().key());
+                } else if (branch.get(i) instanceof RequestOp.DeleteRange delete
+                        && response instanceof WriteResult.Deleted done
+                        && 0 < done.deleted()) {
+                    changed = delete.request().range();
+                } else if (branch.get(i) instanceof RequestOp.Txn nested && response instanceof WriteResult.Txn inner) {
+                    addChanges(nested.request(), inner, keys);
+                }
+                if (changed != null && policy.including(caller.clientName(), changed, true) != null) {
+                    keys.append(RequestText.of(changed));
+                    if (CHANGED_CHARS_MAX < keys.length()) {
+                        continueWith(keys, result.revision());
+                    }
+                }
+            }
+        }
+
+        private void continueWith(StringBuilder keys, long revision) {
+            if (!keys.isEmpty()) {
+                var line = start();
+                field(line, "user", cut(caller.clientName(), FIELD_CHARS_MAX));
+                field(line, "changed", keys.toString().strip());
+                add(line.append(',').append(revision(revision)).append('}').toString());
+                keys.setLength(0);
             }
         }
 

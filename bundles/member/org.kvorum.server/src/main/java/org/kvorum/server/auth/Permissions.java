@@ -30,7 +30,8 @@ public record Permissions(AuthStore auth, Lessor lessor) {
         if (refusal == null && access == Access.ROOT) {
             return auth.checkRoot(caller);
         }
-        if (refusal == null && access == Access.USERS) {
+        // Unlike in etcd, a transaction without keys needs a user too, because it may reach the log.
+        if (refusal == null && (access == Access.USERS || request.touches().isEmpty())) {
             refusal = auth.checkUser(caller);
         }
         return refusal == null ? check(request.touches(), caller) : refusal;

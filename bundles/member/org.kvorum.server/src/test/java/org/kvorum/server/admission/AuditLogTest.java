@@ -90,10 +90,27 @@ final class AuditLogTest extends Guarded {
         send("alice", txn(List.of(absent("/secret/a")), new RequestOp.Put(put("/other", 1))));
         send("alice", new DeleteRangeRequest(Bytes.utf8("/"), Bytes.utf8("0"), false));
 
-        var lines = lines();
+        var lines = lines().stream().filter(line -> line.contains("method")).toList();
         assertThat(lines).hasSize(writes.size() + 1).allMatch(line -> line.length() < 6000);
         assertThat(lines.subList(0, writes.size())).allMatch(line -> line.contains("/secret/a"));
         assertThat(lines.get(writes.size())).contains("\"deleted\":103");
+    }
+
+    @Test
+    void aLongTransactionCannotHideWhatItHasChanged() throws Exception {
+        start(SECRET);
+        var decoys = IntStream.range(0, 40)
+                .mapToObj(i -> new RequestOp.DeleteRange(
+                        new DeleteRangeRequest(Bytes.utf8("/secret/" + i + "x".repeat(300)), Bytes.EMPTY, false)));
+        var hidden = new RequestOp.Txn(
+                txn(List.of(), new RequestOp.Put(put("/secret/hidden", 1)), new RequestOp.Put(put("/other", 1))));
+        send("alice", txn(List.of(), Stream.concat(decoys, Stream.of(hidden)).toArray(RequestOp[]::new)));
+
+        assertThat(lines())
+                .hasSize(2)
+                .last()
+                .asString()
+                .endsWith("\"changed\":\"key:\\\"/secret/hidden\\\"\",\"revision\":2}");
     }
 
     @Test

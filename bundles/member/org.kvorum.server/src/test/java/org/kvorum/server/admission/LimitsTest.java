@@ -80,6 +80,8 @@ final class LimitsTest extends Guarded {
             assertThat(send("eve", read(key))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
         }
 
+        assertThat(send("", txn(List.of(), new RequestOp.Txn(txn(List.of()))))).isEqualTo(ErrorCode.USER_EMPTY.text());
+
         assertThat(member.usage()).isEmpty();
         assertThat(member.status().committedIndex()).as("nothing was proposed").isEqualTo(index);
         assertThat(send("alice", read("/t/"))).isEmpty();

@@ -59,6 +59,7 @@ public enum ErrorCode {
     INVALID_DOWNGRADE_TARGET_VERSION(StatusCode.INVALID_ARGUMENT, "etcdserver: invalid downgrade target version"),
     DOWNGRADE_IN_PROGRESS(StatusCode.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
     NO_INFLIGHT_DOWNGRADE(StatusCode.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
+    DELETION_TOO_LARGE(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the deletion needs too much memory"),
     TXN_ANSWER_TOO_LARGE(
             StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the answer of the transaction needs too much memory; its writes, if any, are applied: read less in one transaction"),

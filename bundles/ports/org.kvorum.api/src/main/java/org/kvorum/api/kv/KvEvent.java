@@ -31,16 +31,18 @@ public record KvEvent(boolean delete, Bytes key, long modRevision, boolean creat
         var keyValue = new WireWriter(key.length() + 16)
                 .bytes(1, key)
                 .varint(3, modRevision)
+                .toBytesInPlace();
+        var encoded = new WireWriter(keyValue.length() + 8)
+                .varintPresent(1, 1)
+                .bytesPresent(2, keyValue)
                 .toBytes();
+        // The pair shares the memory of the event, because one request may delete very many keys.
         return new KvEvent(
                 true,
                 key,
                 modRevision,
                 false,
-                keyValue,
-                new WireWriter(keyValue.length() + 8)
-                        .varintPresent(1, 1)
-                        .bytesPresent(2, keyValue)
-                        .toBytes());
+                encoded.slice(encoded.length() - keyValue.length(), encoded.length()),
+                encoded);
     }
 }

@@ -121,7 +121,10 @@ public interface KvStore extends AutoCloseable {
     /** Returns the number and size of the existing keys of an interval at the published revision. Fast for any number of keys. */
     KeyUsage usage(KeyRange range);
 
-    /** Estimates the heap size of the index, with old revisions, at the last {@link #publish()}. Thread-safe. */
+    /** The heap that the deletion of one key needs until it is in the storage engine, approximately. {@link #indexBytes} includes what long keys need beyond this. */
+    int DELETION_BYTES = 512;
+
+    /** Estimates the heap size of the index, with old revisions and with room to delete its long keys, at the last {@link #publish()}. Thread-safe. */
     long indexBytes();
 
     /** Stops background work. The backend stays open. */
