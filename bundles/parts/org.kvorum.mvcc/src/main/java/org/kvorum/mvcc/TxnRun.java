@@ -284,7 +284,7 @@ final class TxnRun {
             if (previous == null) {
                 return result;
             }
-            if (!wantsPairs()) {
+            if (!wantsPairs() && answerTooLarge) {
                 return new WriteResult.Put(result.revision(), null);
             }
             answerBytesLeft -= previous.length();

@@ -34,7 +34,7 @@ class FlatConnectorTest {
     private static final List<String> NAMES =
             List.of("org.kvorum.bytes", "org.kvorum.raft", "org.kvorum.command", UPDATED);
 
-    private static final String TYPE = "org.kvorum.api.rpc.RpcException";
+    private static final String TYPE = "org.kvorum.api.member.StartException";
     private static final String MARK = "META-INF/newer";
 
     @TempDir
@@ -116,7 +116,7 @@ class FlatConnectorTest {
         assertThat(bundle().getEntry(MARK)).isNotNull();
         var loaded = bundle().loadClass(TYPE);
         assertThat(loaded.getClassLoader()).isNotSameAs(Bytes.class.getClassLoader());
-        assertThat(loaded.getDeclaredConstructor(int.class, String.class).newInstance(1, "made"))
+        assertThat(loaded.getDeclaredConstructor(String.class).newInstance("made"))
                 .hasToString(TYPE + ": made");
     }
 
