@@ -65,7 +65,9 @@ final class ImageTest {
                         .toList());
         assertThat(entries)
                 .filteredOn(entry -> entry.name().matches("/?var/(lib|cache)/kvorum/"))
-                .hasSize(2)
+                .as("the cache is in the base layer, where it can be sticky")
+                .noneMatch(entry -> entry.name().contains("cache"))
+                .hasSize(1)
                 .allMatch(entry -> entry.permissions().equals("rwxrwxrwx"));
         // parent folders have the plugin's own time, which is always the same
         assertThat(entries.stream().map(TarEntry::modified))
