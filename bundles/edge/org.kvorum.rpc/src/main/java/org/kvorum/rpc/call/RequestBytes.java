@@ -3,6 +3,7 @@ package org.kvorum.rpc.call;
 
 import static org.kvorum.bytes.WireReader.BYTES;
 
+import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
@@ -49,7 +50,7 @@ public final class RequestBytes {
     }
 
     private static long elements(String method, Bytes message) {
-        boolean txn = method.equals("etcdserverpb.KV/Txn");
+        boolean txn = method.equals(Method.TXN.path());
         if (!txn && !method.startsWith("etcdserverpb.Cluster/")) {
             return 0;
         }

@@ -155,7 +155,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         objects.clear();
         early.clear();
         earlyBytes = 0;
-        abort(new RpcException(StatusCode.RESOURCE_EXHAUSTED, ClientMemory.USED_UP));
+        abort(ClientMemory.usedUp());
     }
 
     @Override

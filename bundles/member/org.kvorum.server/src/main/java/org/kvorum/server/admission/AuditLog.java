@@ -195,6 +195,14 @@ final class AuditLog implements AutoCloseable {
             }
         }
 
+        /** The text of a long transaction, and that of a lease, may not show the keys that matched a rule. */
+        private String keysMissingIn(String text) {
+            return reasons.values().stream()
+                    .map(keys -> RequestText.of(keys).strip())
+                    .filter(keys -> !text.contains(keys))
+                    .collect(Collectors.joining(" "));
+        }
+
         private String line(@Nullable Object answer, @Nullable RpcException error, boolean brief) {
             var call = caller.call();
             var remote = call == null ? "" : call.remoteAddress();
@@ -204,12 +212,8 @@ final class AuditLog implements AutoCloseable {
             field(line, "remote", remote.isEmpty() && caller.kind() == Caller.Kind.PROCESS ? "process" : remote);
             field(line, "method", call == null ? request.method().path() : call.method());
             field(line, "request", brief ? cut(text, REFUSED_CHARS_MAX) : text);
-            // The text of a long transaction, and that of a lease, may not show the keys that matter.
-            var hidden = reasons.values().stream()
-                    .map(keys -> RequestText.of(keys).strip())
-                    .filter(keys -> !text.contains(keys))
-                    .collect(Collectors.joining(" "));
-            if (!brief && !hidden.isEmpty()) {
+            var hidden = brief ? "" : keysMissingIn(text);
+            if (!hidden.isEmpty()) {
                 field(line, "keys", hidden);
             }
             var outcome = outcome(answer);

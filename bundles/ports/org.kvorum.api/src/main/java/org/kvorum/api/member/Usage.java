@@ -4,7 +4,7 @@ package org.kvorum.api.member;
 import java.util.List;
 
 /**
- * What the clients of one user, or all requests for the keys of one prefix, have used of a member since its start.
+ * The counts of calls and bytes for one user or one key prefix. A member counts them from its start.
  *
  * @param ofUser whether the name is that of a user; otherwise it is a prefix
  * @param name the user or the prefix; {@code (others)} stands for all beyond the first hundred
@@ -13,7 +13,7 @@ import java.util.List;
  * @param refusals the number of calls that exceeded a limit
  */
 public record Usage(boolean ofUser, String name, long requests, long bytes, long refusals) {
-    /** Returns what was used since an earlier list of usages. */
+    /** Returns these counts minus those of the same name in an earlier list. */
     public Usage since(List<Usage> earlier) {
         return earlier.stream()
                 .filter(old -> old.ofUser == ofUser && old.name.equals(name))
