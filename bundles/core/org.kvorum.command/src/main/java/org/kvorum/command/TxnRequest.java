@@ -22,7 +22,7 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
      * The maximum nesting of transactions. They are run recursively, so it limits the stack. It must not be less than what an etcd of the same cluster accepts, or
      * members stop at the log entry: etcd allows one level more than its {@code --max-txn-ops}, which is 128 by default.
      */
-    private static final int DEPTH_MAX = 513;
+    public static final int DEPTH_MAX = 513;
 
     public TxnRequest {
         compare = List.copyOf(compare);

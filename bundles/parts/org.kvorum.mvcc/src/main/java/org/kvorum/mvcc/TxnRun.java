@@ -225,7 +225,7 @@ final class TxnRun {
         var responses = new ArrayList<TxnOpResult>();
         for (var op : branch(txn)) {
             if (op instanceof RequestOp.Range range) {
-                if (wantsPairs()) {
+                if (wantReads && !dropsPairs()) {
                     var rows = read(range.request());
                     count(rows.kvs());
                     responses.add(rows);
@@ -239,10 +239,10 @@ final class TxnRun {
         return new WriteResult.Txn(revisionSoFar(), succeeded, responses);
     }
 
-    /** Returns whether the next result may contain pairs. */
-    private boolean wantsPairs() {
-        answerTooLarge = answerBytesLeft < 0;
-        return wantReads && !answerTooLarge;
+    /** Returns whether the answer has no room for the pairs of the next result. Then it is incomplete, and the run ends with an error. */
+    private boolean dropsPairs() {
+        answerTooLarge |= answerBytesLeft < 0;
+        return answerTooLarge;
     }
 
     private void count(List<Bytes> pairs) {
@@ -284,14 +284,14 @@ final class TxnRun {
             if (previous == null) {
                 return result;
             }
-            if (!wantsPairs() && answerTooLarge) {
+            if (dropsPairs()) {
                 return new WriteResult.Put(result.revision(), null);
             }
             answerBytesLeft -= previous.length();
             return result;
         } else if (op instanceof RequestOp.DeleteRange delete) {
             var result =
-                    writer.delete(delete.request().range(), delete.request().prevKv() && wantsPairs());
+                    writer.delete(delete.request().range(), delete.request().prevKv() && wantReads && !dropsPairs());
             count(result.prevKvs());
             return result;
         }

@@ -39,6 +39,19 @@ public interface CallGate {
     }
 
     /**
+     * Finds out whether a connection is a stranger's, before a request of it needs memory.
+     *
+     * @param commonName as for {@link #identify}
+     */
+    default void introduce(ClientMemory.@Nullable Part connection, RpcContext context, @Nullable String commonName) {
+        if (connection != null
+                && !connection.isKnown()
+                && (!needsCredentials() || identify(context, commonName).kind() == Caller.Kind.USER)) {
+            connection.trust();
+        }
+    }
+
+    /**
      * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the member has joined its cluster, through an
      * election if it requires a leader, and for the login of its token, which may have happened on another member just now.
      */

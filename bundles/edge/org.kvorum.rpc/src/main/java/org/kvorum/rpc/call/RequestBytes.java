@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.call;
 
+import org.kvorum.command.TxnRequest;
 import static org.kvorum.bytes.WireReader.BYTES;
 
 import org.kvorum.api.member.Method;
@@ -30,9 +31,6 @@ public final class RequestBytes {
     /** It keeps its name as the request, as a prefix, as its own key, and as the key that it watches. */
     private static final int NAME_COPIES = 5;
 
-    /** The decoder refuses deeper transactions. */
-    private static final int DEPTH_MAX = 513;
-
     private long elements;
 
     private RequestBytes() {}
@@ -59,7 +57,7 @@ public final class RequestBytes {
         }
         var counter = new RequestBytes();
         try {
-            counter.count(message, txn ? DEPTH_MAX : 0);
+            counter.count(message, txn ? TxnRequest.DEPTH_MAX : 0);
         } catch (WireFormatException e) {
             // The decoder reports this, and gets no further than the count.
             return counter.elements;

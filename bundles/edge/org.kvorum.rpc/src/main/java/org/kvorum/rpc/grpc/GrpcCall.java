@@ -59,16 +59,9 @@ abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCa
         return (!call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process()).in(counted);
     }
 
-    /** Finds out whether the client is a stranger, before its request needs memory. */
+    /** Must be called before the first request is read. */
     final void introduce() {
-        var memory = call.memory();
-        if (memory != null && !memory.isKnown()) {
-            var gate = methods.gate();
-            if (!gate.needsCredentials()
-                    || gate.identify(this, call.certificateUser()).kind() == Caller.Kind.USER) {
-                memory.trust();
-            }
-        }
+        methods.gate().introduce(call.memory(), this, call.certificateUser());
     }
 
     @Override

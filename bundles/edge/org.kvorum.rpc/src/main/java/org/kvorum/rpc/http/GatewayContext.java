@@ -82,9 +82,7 @@ final class GatewayContext implements RpcContext {
         // As in etcd's gateway, zero means no limit.
         this.timeout = given.isZero() ? null : given;
         var memory = exchange.memory();
-        if (memory != null && !memory.isKnown() && (!gate.needsCredentials() || caller().kind() == Caller.Kind.USER)) {
-            memory.trust();
-        }
+        gate.introduce(memory, this, null);
         this.claim = memory == null ? null : memory.claim();
     }
 

@@ -205,6 +205,9 @@ final class Accounts {
 
     /** Returns the most that the puts can add to each prefix with a limit for it. Nothing is subtracted, because any branch may be the one that runs. */
     private Map<Bytes, KeyUsage> growth(List<Touch> touches, Limits current) {
+        if (current.prefixes().isEmpty()) {
+            return Map.of();
+        }
         var sizes = new HashMap<Bytes, Long>();
         for (var touch : touches) {
             if (touch.operation() instanceof PutRequest put && !put.ignoreValue()) {
