@@ -120,9 +120,11 @@ sealed class Verification extends X509ExtendedTrustManager {
         } catch (Refusal refusal) {
             throw refusal.announce(engine);
         }
-        // A resumed session would skip these checks, although the time or the address may be another one.
+        // A resumed session would skip these checks, although the time or the address may be another one. But a server
+        // of TLS 1.2 has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
         var session = engine.getHandshakeSession();
-        if (session != null) {
+        if (session != null
+                && (engine.getUseClientMode() || !session.getProtocol().equals("TLSv1.2"))) {
             session.invalidate();
         }
     }
@@ -164,8 +166,8 @@ sealed class Verification extends X509ExtendedTrustManager {
     }
 
     /**
-     * Also verifies resumed sessions, because BoringSSL resumes them although they are invalidated. That runs on the event loop; the checks of the client port do
-     * not block. Netty allows this interface only without sockets, which clients use.
+     * Also verifies resumed sessions: those of TLS 1.2, and all of BoringSSL, which resumes them although they are invalidated. That runs on the event loop. The
+     * checks of the client port do not block, and members do not resume sessions. Netty allows this interface only without sockets, which clients use.
      */
     static final class OfClients extends Verification implements ResumableX509ExtendedTrustManager {
         OfClients(ServerTlsOptions options, FileContents contents, InstantSource clock)

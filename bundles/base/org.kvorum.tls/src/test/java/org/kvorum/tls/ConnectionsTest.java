@@ -4,19 +4,27 @@ package org.kvorum.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.ssl.OpenSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,6 +109,32 @@ final class ConnectionsTest {
             assertThatThrownBy(() -> echo.ask(as(foreign))).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> echo.ask(as(authority.issueUntil(past, "bob"))))
                     .isInstanceOf(IOException.class);
+        }
+    }
+
+    /** The clients of Go and of the JDK do not miss a ticket that was promised. */
+    @Test
+    void sendsTheTicketOfTls12AndChecksItsClientAgain() throws Exception {
+        var alice = authority.issue("alice");
+        var client = (OpenSslContext) SslContextBuilder.forClient()
+                .sslProvider(SslProvider.OPENSSL)
+                .protocols("TLSv1.2")
+                .keyManager(alice.certificateFile().toFile(), alice.keyFile().toFile())
+                .trustManager(authority.file().toFile())
+                .build();
+        client.sessionContext().setTicketKeys();
+        var welcome = new AtomicBoolean(true);
+        try (var echo = new EchoServer(serving(files(server, authority.file(), ""), (certificate, host) -> {
+            if (!welcome.get()) {
+                throw new CertificateException("not any more");
+            }
+        }))) {
+            Supplier<ChannelHandler> handler = () -> client.newHandler(
+                    ByteBufAllocator.DEFAULT, "localhost", echo.address().getPort());
+            assertThat(echo.ask(handler)).isEqualTo("hello alice");
+            assertThat(echo.ask(handler)).isEqualTo("hello alice");
+            welcome.set(false);
+            assertThatThrownBy(() -> echo.ask(handler)).isInstanceOf(IOException.class);
         }
     }
 

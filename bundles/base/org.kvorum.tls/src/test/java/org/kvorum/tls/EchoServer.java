@@ -75,11 +75,15 @@ final class EchoServer implements AutoCloseable {
     }
 
     String ask(ClientTls client) throws IOException {
+        return ask(() -> client.newHandler("localhost", address().getPort()));
+    }
+
+    String ask(Supplier<ChannelHandler> client) throws IOException {
         var answer = new CompletableFuture<String>();
         var channel = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .handler(pipeline(() -> client.newHandler("localhost", address().getPort()), () -> new Answer(answer)))
+                .handler(pipeline(client, () -> new Answer(answer)))
                 .connect(address())
                 .syncUninterruptibly()
                 .channel();
