@@ -87,7 +87,12 @@ use_cache() {
     esac
     [ ! -d "$cache" ] || [ -O "$cache" ] || cache=$cache/kvorum-$user
     cache=$cache/$build-$java_release
-    [ -d "$cache" ] || { is_safe "$cache" && (umask 077 && mkdir -p "$cache" 2>/dev/null); } || return
+    if [ ! -d "$cache" ]; then
+        there=$cache
+        while [ ! -d "$there/" ]; do there=${there%/*}; done
+        there=$(cd -P "$there/" && pwd) && is_safe "${there%/}/" && is_safe "$cache" || return
+        (umask 077 && mkdir -p "$cache" 2>/dev/null) || return
+    fi
     is_safe "$cache" || return
     # the way behind a link must be safe too
     case $entries in

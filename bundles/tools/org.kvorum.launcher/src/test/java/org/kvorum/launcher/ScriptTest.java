@@ -273,6 +273,12 @@ class ScriptTest {
         assertCacheIsRefused(folder, "plant; chmod 700 $own; " + change);
     }
 
+    @Test
+    void noFolderIsCreatedBehindALinkToAnUnsafePlace(@TempDir Path folder) throws Exception {
+        assertCacheIsRefused(folder, "mv a/cache elsewhere; ln -s ../elsewhere/cache a; chmod 777 elsewhere");
+        assertThat(folder.resolve("elsewhere/cache")).isEmptyDirectory();
+    }
+
     @ParameterizedTest
     @EnabledIfSystemProperty(
             named = "user.name",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process;
 
+import jdk.jfr.consumer.RecordingFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
@@ -135,6 +136,25 @@ class SurroundingsTest {
             member.signal(name);
         }
         put();
+    }
+
+    /** The JVM takes these samples with a signal, which the start script chooses. */
+    @Test
+    void aProfileHasSamplesOfRunningCode(@TempDir Path folder) throws Exception {
+        startAfter("export ETCD_ENABLE_PPROF=true");
+        var request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + ports[0] + "/debug/pprof/profile?seconds=2"))
+                .build();
+        boolean sampled = false;
+        for (int attempt = 0; attempt < 10 && !sampled; attempt++) {
+            var profile = client.sendAsync(request, HttpResponse.BodyHandlers.ofFile(folder.resolve(attempt + ".jfr")));
+            while (!profile.isDone()) {
+                statusOf("/metrics");
+            }
+            sampled = RecordingFile.readAllEvents(profile.get().body()).stream()
+                    .anyMatch(event -> event.getEventType().getName().equals("jdk.ExecutionSample"));
+        }
+        assertThat(sampled).isTrue();
     }
 
     @Test
