@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
+import org.kvorum.api.member.Method;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -52,14 +53,11 @@ final class Account {
         limit = next;
     }
 
-    /**
-     * Counts a call, unless it comes too early.
-     *
-     * @param renewal whether it renews a lease. Those have a rate of their own, so that other requests cannot make a lease expire
-     */
-    void call(Ticker ticker, boolean renewal) {
+    /** Counts a call, unless it comes too early. Renewals have a rate of their own, so that other requests cannot make a lease expire. */
+    void call(Ticker ticker, Method method) {
         var current = limit;
         if (current.isPaced()) {
+            boolean renewal = method.equals(Method.LEASE_KEEP_ALIVE);
             synchronized (this) {
                 long now = ticker.nanos();
                 var pace = renewal ? renewalPace : requestPace;

@@ -127,13 +127,13 @@ final class Accounts {
         }
         var limited = current.prefixes().isEmpty() ? List.<Bytes>of() : current.touched(touches);
         for (int i = 0; i < limited.size(); i++) {
-            charge(prefixes.of(limited.get(i)), receipt, caller, size);
+            charge(prefixes.of(limited.get(i)), request.method(), receipt, caller, size);
         }
         if (limited.isEmpty()
                 && !touches.isEmpty()
                 && touches.get(0).lease() == 0
                 && receipt.prefixes().isEmpty()) {
-            charge(prefixes.of(group), receipt, caller, size);
+            charge(prefixes.of(group), request.method(), receipt, caller, size);
         }
         receipt.user.bytes(size);
         return current.isEmpty() ? null : hold(request, touches, caller, receipt, current);
@@ -149,14 +149,13 @@ final class Accounts {
     private Receipt receipt(Request request, Caller caller, Bytes group) {
         var call = caller.call();
         var user = of(caller);
-        boolean renewal = request.method().equals(Method.LEASE_KEEP_ALIVE);
         if (call != null && call.receipt() instanceof Receipt known && known.user == user) {
             if (call.hasManyMessages()) {
-                user.call(ticker, renewal);
+                user.call(ticker, request.method());
             }
             return known;
         }
-        user.call(ticker, renewal);
+        user.call(ticker, request.method());
         if (call == null) {
             return new Receipt(user, caller, group);
         }
@@ -170,9 +169,9 @@ final class Accounts {
         return receipt;
     }
 
-    private void charge(Account prefix, Receipt receipt, Caller caller, long size) {
+    private void charge(Account prefix, Method method, Receipt receipt, Caller caller, long size) {
         if (!receipt.prefixes().contains(prefix)) {
-            prefix.call(ticker, false);
+            prefix.call(ticker, method);
             // The responses of such a stream belong to different keys.
             if (caller.call() == null || !caller.call().hasManyMessages()) {
                 receipt.add(prefix);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
+import org.kvorum.api.member.Method;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.server.LocalCluster.get;
@@ -45,15 +46,15 @@ final class LimitsTest extends Guarded {
                 Metrics.none(),
                 Metrics.none().counter("", "").with());
         book.limit(name -> new Limit(2, 0, 0, 0, 0, 0, 0));
-        book.of("a").call(now::get, false);
-        book.of("a").call(now::get, false);
+        book.of("a").call(now::get, Method.PUT);
+        book.of("a").call(now::get, Method.PUT);
 
-        assertThatThrownBy(() -> book.of("a").call(now::get, false))
+        assertThatThrownBy(() -> book.of("a").call(now::get, Method.PUT))
                 .hasMessage(REACHED + "user \"a\" may have 2 requests per second: try again in 500ms");
-        book.of("a").call(now::get, true);
-        book.of("b").call(now::get, false);
+        book.of("a").call(now::get, Method.LEASE_KEEP_ALIVE);
+        book.of("b").call(now::get, Method.PUT);
         now.addAndGet(500_000_000);
-        book.of("a").call(now::get, false);
+        book.of("a").call(now::get, Method.PUT);
     }
 
     @Test
