@@ -119,6 +119,11 @@ final class CompareCommands {
             return members == 0 ? 1 : members;
         }
 
+        /** Returns whether the number of members was given. */
+        final boolean hasMembers() {
+            return members != 0;
+        }
+
         /** Returns arguments for all servers, placed before their own. */
         List<String> argumentsOfAll() {
             if (!tls) {
@@ -380,7 +385,7 @@ final class CompareCommands {
             Measurements measurements =
                     comparison.cold(new Cold(loads, rate, duration, VALUE_BYTES, idleBefore, leaderFor));
             if (plot != null) {
-                ColdPlot.write(measurements, List.of(KVORUM, ETCD), plot);
+                Plots.latencyBySecond(measurements, List.of(KVORUM, ETCD), plot);
             }
             return measurements;
         }
@@ -390,9 +395,10 @@ final class CompareCommands {
             name = "overview",
             description =
                     "One table with everything that users notice first: memory of an idle server, latency in the first"
-                            + " seconds after a start, and speed, CPU and memory under full load after a warm-up.")
+                            + " seconds after a start, and speed, CPU and memory under full load after a warm-up."
+                            + " Without --members, three members follow after one, with twice the warm-up.")
     static final class OverviewOfAll extends Base {
-        private static final Duration COLD = Duration.ofSeconds(5);
+        private static final Duration MEASURED = Duration.ofSeconds(5);
         private static final int RATE = 2_000;
 
         @Option(
@@ -405,9 +411,12 @@ final class CompareCommands {
         @Option(
                 names = "--warmup",
                 paramLabel = "TIME",
-                defaultValue = "15s",
+                defaultValue = "10s",
                 description = "Warm-up before each load. Default: ${DEFAULT-VALUE}")
         private Duration warmup = Duration.ZERO;
+
+        @Option(names = "--plots", paramLabel = "DIR", description = "Also draw speed.svg and memory.svg there")
+        private @Nullable Path plots;
 
         @Override
         int rounds() {
@@ -416,14 +425,32 @@ final class CompareCommands {
 
         @Override
         Loads loads() {
-            return new Loads(100_000, VALUE_BYTES, 1, warmup, Duration.ofSeconds(8));
+            return loads(warmup);
+        }
+
+        private static Loads loads(Duration warmup) {
+            return new Loads(100_000, VALUE_BYTES, 1, warmup, MEASURED);
+        }
+
+        private static Overview overview(List<String> cold, String... warm) {
+            return new Overview(
+                    new Cold(cold, RATE, MEASURED, VALUE_BYTES, Duration.ZERO, Duration.ZERO), List.of(warm));
         }
 
         @Override
         Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            return comparison.overview(new Overview(
-                    new Cold(Cold.LOADS, RATE, COLD, VALUE_BYTES, Duration.ZERO, Duration.ZERO),
-                    List.of("put-1000", "range-1000", "put-1")));
+            Measurements table = Overview.measurements();
+            comparison.overview(overview(Cold.LOADS, "put-1000", "range-1000", "put-1"), table);
+            if (!hasMembers()) {
+                comparison
+                        .with(3, loads(warmup.multipliedBy(2)))
+                        .overview(overview(List.of(), "put-1000", "range-1000"), table);
+            }
+            if (plots != null) {
+                Plots.bars(table, Overview.THROUGHPUT, "-1000", List.of(KVORUM, ETCD), plots.resolve("speed.svg"));
+                Plots.bars(table, Overview.RSS, "idle|put-1000", List.of(KVORUM, ETCD), plots.resolve("memory.svg"));
+            }
+            return table;
         }
     }
 

@@ -273,12 +273,17 @@ public final class Comparison {
         return measurements;
     }
 
-    /** Compares cold and warm servers in one table. */
-    public Measurements overview(Overview overview) throws IOException, InterruptedException {
-        warmUpGenerator(overview.cold());
-        Measurements measurements = overview.measurements();
+    /** Compares cold and warm servers, and adds the results to the table. */
+    public void overview(Overview overview, Measurements measurements) throws IOException, InterruptedException {
+        if (!overview.cold().loads().isEmpty()) {
+            warmUpGenerator(overview.cold());
+        }
         eachTurn(cluster -> overview.run(cluster, loads, measurements, narrator));
-        return measurements;
+    }
+
+    /** Returns the same experiments with clusters of another size, and other loads. */
+    public Comparison with(int otherMembers, Loads otherLoads) {
+        return new Comparison(rounds, otherMembers, directory, otherLoads, narrator);
     }
 
     /** An experiment with a new cluster. */

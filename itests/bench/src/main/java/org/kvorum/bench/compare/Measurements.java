@@ -54,6 +54,14 @@ public final class Measurements {
         }
     }
 
+    /** Returns the medians of a server by row, for the rows that have this metric. */
+    public Map<String, Double> medians(Metric metric, String server) {
+        Map<String, Double> medians = new LinkedHashMap<>();
+        rows.forEach((row, servers) ->
+                median(values(servers.getOrDefault(server, List.of()), metric)).ifPresent(it -> medians.put(row, it)));
+        return medians;
+    }
+
     /** Returns the table in Markdown, with aligned columns; the ratios are {@code first} to {@code second}. */
     public String table(String first, String second) {
         List<List<String>> lines = new ArrayList<>();

@@ -18,8 +18,13 @@ import org.kvorum.bench.load.Result;
  */
 public record Overview(Cold cold, List<String> warm) {
 
+    /** The requests per second. */
+    public static final Metric THROUGHPUT = Cold.THROUGHPUT;
+
+    /** The resident memory of all members. */
+    public static final Metric RSS = new Metric("RSS MB", 0);
+
     private static final Metric CPU = new Metric("CPU µs/op", 0);
-    private static final Metric RSS = new Metric("RSS MB", 0);
     private static final Duration IDLE = Duration.ofSeconds(10);
     private static final double KB_PER_MB = 1024;
 
@@ -27,29 +32,33 @@ public record Overview(Cold cold, List<String> warm) {
         warm = List.copyOf(warm);
     }
 
-    Measurements measurements() {
+    /** Returns an empty table. */
+    public static Measurements measurements() {
         return new Measurements("what", List.of(Cold.THROUGHPUT, Cold.P50, Cold.P99, CPU, RSS));
     }
 
     void run(Cluster cluster, Loads loads, Measurements measurements, Narrator narrator)
             throws IOException, InterruptedException {
         String server = cluster.kind().name();
+        int size = cluster.addresses().size();
+        String members = size == 1 ? "" : ", " + size + " members";
         cold.run(
                 cluster,
                 narrator,
                 result -> measurements.add(
-                        result.load() + ", " + cold.ratePerSecond() + "/s, first 5 s",
+                        result.load() + ", " + cold.ratePerSecond() + "/s, first 5 s" + members,
                         server,
                         values(result, Cold.firstSeconds(result))));
         cluster.start();
         cluster.awaitReady();
         Comparison.pause(IDLE);
         cluster.usage()
-                .ifPresent(usage -> measurements.add("idle", server, Map.of(RSS, usage.residentKb() / KB_PER_MB)));
+                .ifPresent(usage ->
+                        measurements.add("idle" + members, server, Map.of(RSS, usage.residentKb() / KB_PER_MB)));
         for (String name : warm) {
             Result result = loads.run(name, cluster, narrator);
             narrator.finished(name, result);
-            measurements.add(name, server, values(result, result.latencies()));
+            measurements.add(name + members, server, values(result, result.latencies()));
         }
         cluster.stop();
     }

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench;
 
+import org.kvorum.bench.compare.Metric;
+import java.util.regex.Pattern;
+import java.util.Map;
+import org.knowm.xchart.internal.chartpart.Chart;
+import org.knowm.xchart.CategoryChartBuilder;
+import org.knowm.xchart.CategoryChart;
 import java.awt.Color;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -17,16 +23,45 @@ import org.knowm.xchart.style.markers.SeriesMarkers;
 import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Measurements;
 
-/** Draws the latency of servers in the first seconds after their start. */
-final class ColdPlot {
+/** Draws measurements as SVG files. */
+final class Plots {
 
     private static final int WIDTH = 900;
     private static final int HEIGHT = 450;
 
-    private ColdPlot() {}
+    private Plots() {}
 
-    /** Writes an SVG file with one line for each server and load. */
-    static void write(Measurements seconds, List<String> servers, Path file) throws IOException {
+    /**
+     * Draws a bar for each server and row.
+     *
+     * @param rows a regular expression that a part of the name of a row must match
+     */
+    static void bars(Measurements table, Metric metric, String rows, List<String> servers, Path file)
+            throws IOException {
+        CategoryChart chart = new CategoryChartBuilder()
+                .width(WIDTH)
+                .height(HEIGHT * 2 / 3)
+                .yAxisTitle(metric.title())
+                .build();
+        chart.getStyler()
+                .setOverlapped(false)
+                .setYAxisMin(0.0)
+                .setYAxisDecimalPattern("#,##0")
+                .setPlotGridVerticalLinesVisible(false)
+                .setChartBackgroundColor(Color.WHITE)
+                .setSeriesColors(new Color[] {new Color(0x1f6feb), Color.GRAY});
+        for (String server : servers) {
+            Map<String, Double> medians = table.medians(metric, server);
+            medians.keySet().removeIf(Pattern.compile(rows).asPredicate().negate());
+            if (!medians.isEmpty()) {
+                chart.addSeries(server, List.copyOf(medians.keySet()), List.copyOf(medians.values()));
+            }
+        }
+        save(chart, file);
+    }
+
+    /** Draws the latency in the first seconds after a start, with one line for each server and load. */
+    static void latencyBySecond(Measurements seconds, List<String> servers, Path file) throws IOException {
         XYChart chart = new XYChartBuilder()
                 .width(WIDTH)
                 .height(HEIGHT)
@@ -55,6 +90,11 @@ final class ColdPlot {
                 }
             }
         }
+        save(chart, file);
+    }
+
+    private static void save(Chart<?, ?> chart, Path file) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent());
         try (OutputStream out = Files.newOutputStream(file)) {
             VectorGraphicsEncoder.saveVectorGraphic(chart, out, VectorGraphicsFormat.SVG);
         }
