@@ -20,7 +20,7 @@
   <properties>
     <kvorum.home>${project.basedir}/../target/kvorum</kvorum.home>
     <kvorum.image.rest>${project.build.directory}/rest</kvorum.image.rest>
-    <!-- The base image. With "scratch", the image contains only the program, and cannot run without a base that has a shell and Java. The profile "runtime" builds such a base; docs/install.md names others. -->
+    <!-- The base image. With "scratch", the image contains only the program, and cannot run without a base that has a shell and Java. The profile "runtime" builds such a base; docs/start/install.md names others. -->
     <kvorum.image.base>scratch</kvorum.image.base>
     <kvorum.image>kvorum:${project.version}</kvorum.image>
     <maven.install.skip>true</maven.install.skip>

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # For bin/kvorum. Sets memory_options, the Java options that limit memory by the size of the machine or container, and
-# last_words, a command that logs an error when the heap is full. docs/decisions/0003-garbage-collector.md has the reasons.
+# last_words, a command that logs an error when the heap is full. docs/internals/decisions/0003-garbage-collector.md has the reasons.
 
 # The memory of the machine in KiB, or the lowest limit of the process's control group and its parents (cgroup v2 or v1).
 memory_kib=0

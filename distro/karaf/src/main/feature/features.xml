@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- Kvorum in Apache Karaf: `feature:repo-add mvn:org.kvorum/kvorum-features/VERSION/xml/features`, then `feature:install kvorum`. For the configuration, see docs/osgi.md. -->
+<!-- Kvorum in Apache Karaf: `feature:repo-add mvn:org.kvorum/kvorum-features/VERSION/xml/features`, then `feature:install kvorum`. For the configuration, see docs/extend/osgi.md. -->
 <features name="kvorum-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="kvorum" version="${project.version}" description="A member of an etcd cluster">
     <feature>scr</feature>

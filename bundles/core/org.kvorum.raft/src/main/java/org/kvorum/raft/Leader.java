@@ -485,7 +485,7 @@ final class Leader extends Role {
 
     /**
      * Returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is needed: the sender still followed this leader after the read
-     * had begun. For reads of others, this proves nothing: they may have begun after the request was sent. See docs/decisions/0009.
+     * had begun. For reads of others, this proves nothing: they may have begun after the request was sent. See docs/internals/decisions/0009.
      */
     private boolean confirmsLeadership(long from) {
         return consensus.tracker().quorum().isReachedBy(id -> id == consensus.id() || id == from);

@@ -127,7 +127,7 @@ final class Watchdog {
         if (damage.compareAndSet(null, new MemberFault(true, String.valueOf(cause.getMessage())))) {
             LOG.atError()
                     .setCause(cause)
-                    .addKeyValue("hint", "replace this member, or restore a backup: see docs/cluster.md")
+                    .addKeyValue("hint", "replace this member, or restore a backup: see docs/operate/cluster.md")
                     .log("the data of this member is damaged; it fails its health checks and gives up the leadership");
         }
     }

@@ -26,7 +26,7 @@ import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.osgi.framework.Constants;
 
-/** The code that docs/in-process.md shows. */
+/** The code that docs/extend/in-process.md shows. */
 @SuppressWarnings("try") // a lock is held and not asked anything
 final class GuideTest {
     private static final Path ROOT = Path.of("../../..").toAbsolutePath().normalize();
@@ -107,7 +107,7 @@ final class GuideTest {
     @Test
     void theGuideShowsOnlyCodeThatIsTested() throws IOException {
         var tested = normal(tests("parts/org.kvorum.local") + tests("edge/org.kvorum.metrics"));
-        var guide = Files.readString(ROOT.resolve("docs/in-process.md"));
+        var guide = Files.readString(ROOT.resolve("docs/extend/in-process.md"));
         var snippets = SNIPPET.matcher(guide)
                 .results()
                 .map(found -> normal(found.group(1)))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of docs/embedding.md. */
+/** The examples of docs/extend/embedding.md. */
 class ExampleTest {
     @Nested
     class LeaderLossTest {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The examples of docs/embedding.md. */
+/** The examples of docs/extend/embedding.md. */
 class ExampleTest {
     @TempDir
     Path directory;

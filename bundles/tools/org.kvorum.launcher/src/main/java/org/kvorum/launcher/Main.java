@@ -143,7 +143,7 @@ public final class Main {
     private static void warnIfMemoryIsShort(long heapBytesMax) {
         if (heapBytesMax < HEAP_BYTES_MIN) {
             var fields = Map.<String, Object>of(
-                    "heap-mib", heapBytesMax >> 20, "hint", "docs/operations.md names options for less than 256 MiB");
+                    "heap-mib", heapBytesMax >> 20, "hint", "docs/operate/operations.md names options for less than 256 MiB");
             log(new Notice(Notice.Level.WARN, "the kernel may end this process for lack of memory", fields));
         }
     }

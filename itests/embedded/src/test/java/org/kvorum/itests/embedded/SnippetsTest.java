@@ -29,7 +29,7 @@ class SnippetsTest {
     private static final String GAP = "// …";
 
     static Stream<String> snippets() throws IOException {
-        var text = Files.readString(ROOT.resolve("docs/embedding.md"));
+        var text = Files.readString(ROOT.resolve("docs/extend/embedding.md"));
         return BLOCK.matcher(text)
                 .results()
                 .flatMap(block -> Arrays.stream(block.group(1).split(GAP, -1)))

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares the tables of docs/compatibility.md with a running member. */
+/** Compares the tables of docs/reference/compatibility.md with a running member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CompatibilityTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -52,7 +52,7 @@ class CompatibilityTest {
     @BeforeAll
     void startMember(@TempDir Path folder) throws IOException, InterruptedException {
         var section = "";
-        for (var line : Files.readAllLines(KvorumProcess.script().resolveSibling("docs/compatibility.md"))) {
+        for (var line : Files.readAllLines(KvorumProcess.script().resolveSibling("docs/reference/compatibility.md"))) {
             if (line.startsWith("## ")) {
                 section = line.substring(3);
             } else if (line.startsWith("| ")) {

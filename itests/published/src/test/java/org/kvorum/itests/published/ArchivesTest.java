@@ -40,7 +40,7 @@ final class ArchivesTest {
                         top + "README.md",
                         top + "bin/kvorum",
                         top + "conf/kvorum.yml",
-                        top + "docs/cluster.md",
+                        top + "docs/operate/cluster.md",
                         top + "index.xml",
                         top + "lib/kvorum.jar",
                         top + "plugins/README",

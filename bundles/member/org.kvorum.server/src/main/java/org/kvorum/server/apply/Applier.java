@@ -242,7 +242,7 @@ public final class Applier {
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "the log entry at index " + entry.index() + " cannot be applied (" + e
-                            + "); if every member stops at this entry, see docs/operations.md; otherwise replace this member",
+                            + "); if every member stops at this entry, see docs/operate/operations.md; otherwise replace this member",
                     e);
         }
     }

@@ -74,7 +74,7 @@ public final class ConsensusLoop {
      * @param role the role of this member
      * @param commit the commit index
      * @param decidesAlone whether this member is the only voter and has committed an entry as the leader of the term. {@code commit} is then the index for a
-     * linearizable read, without a ReadIndex round: see docs/decisions/0001
+     * linearizable read, without a ReadIndex round: see docs/internals/decisions/0001
      */
     public record View(long term, long leader, RaftRole role, long commit, boolean decidesAlone) {}
 
