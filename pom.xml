@@ -41,7 +41,10 @@
     <module>itests</module>
   </modules>
 
-  <!-- Every version stands here and nowhere else. A release may be listed whose natives or transitive files are missing: check a bump with a full clean build. -->
+  <!--
+    Every version stands here and nowhere else. A release may be listed whose natives or transitive files are missing:
+    check a bump with a full clean build.
+  -->
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -110,7 +113,10 @@
       -XX:SurvivorRatio=1 -XX:TargetSurvivorRatio=90 -XX:MaxTenuringThreshold=3 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000
       -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
       -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:C1InlineStackLimit=10</test.launcher>
-    <!-- Whether the tests of a module run at the same time, as many as there are processors. For modules whose tests take minutes. -->
+    <!--
+      Whether the tests of a module run at the same time, as many as there are processors. For modules whose tests take
+      minutes.
+    -->
     <test.parallel>false</test.parallel>
     <!-- The timeout ends a test that hangs, and is far beyond what a busy machine needs; tests need no other limit. -->
     <test.settings>
@@ -671,7 +677,9 @@
               <arg>-Xlint:all,-processing,-requires-automatic,-classfile</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
-              <!-- the other way links each concatenation at run time, which no class-data archive of JDK 17 can hold -->
+              <!--
+                the other way links each concatenation at run time, which no class-data archive of JDK 17 can hold
+              -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
@@ -722,7 +730,9 @@
           <version>${bnd.version}</version>
           <extensions>true</extensions>
           <executions>
-            <!-- not bnd-process: that writes module-info.class into target/classes and breaks the next incremental javac -->
+            <!--
+              not bnd-process: that writes module-info.class into target/classes and breaks the next incremental javac
+            -->
             <execution>
               <id>jar</id>
               <goals>
@@ -827,6 +837,7 @@
             <java>
               <palantirJavaFormat>
                 <version>${palantir.version}</version>
+                <formatJavadoc>true</formatJavadoc>
               </palantirJavaFormat>
             </java>
           </configuration>
@@ -875,6 +886,24 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+        <executions>
+          <!-- The examples are projects of their own. -->
+          <execution>
+            <id>examples</id>
+            <inherited>false</inherited>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <java>
+                <includes>
+                  <include>examples/*/src/**/*.java</include>
+                </includes>
+              </java>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -907,9 +936,9 @@
       </build>
     </profile>
     <!--
-      Compares each bundle with its last release and fails where the version of a package does not follow the change. For the
-      first release there is nothing to compare with, and the text in bundles/ports/org.kvorum.api/src/api.txt does in its place;
-      docs/extend/osgi.md tells what to do from then on.
+      Compares each bundle with its last release and fails where the version of a package does not follow the change.
+      For the first release there is nothing to compare with, and the text in bundles/ports/org.kvorum.api/src/api.txt
+      does in its place; docs/extend/osgi.md tells what to do from then on.
     -->
     <profile>
       <id>baseline</id>

@@ -258,7 +258,10 @@
 
   <build>
     <plugins>
-      <!-- Published without its parent: whoever imports this list would import the parent's list of libraries and test tools as well. -->
+      <!--
+        Published without its parent: whoever imports this list would import the parent's list of libraries and test
+        tools as well.
+      -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>

@@ -141,7 +141,10 @@
   </build>
 
   <profiles>
-    <!-- The tests in src/test/optimized.txt run a second time, as a member runs: only the optimizing compiler reorders reads and writes of memory. -->
+    <!--
+      The tests in src/test/optimized.txt run a second time, as a member runs: only the optimizing compiler reorders
+      reads and writes of memory.
+    -->
     <profile>
       <id>optimized</id>
       <activation>

@@ -240,7 +240,10 @@
 
   <build>
     <plugins>
-      <!-- the build fails if the resolved bundles have changed; ./mvnw -pl distro bnd-resolver:resolve -Dresolve.failOnChanges=false updates the lists -->
+      <!--
+        the build fails if the resolved bundles have changed; ./mvnw -pl distro bnd-resolver:resolve
+        -Dresolve.failOnChanges=false updates the lists
+      -->
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-resolver-maven-plugin</artifactId>
@@ -320,7 +323,10 @@
                 </copy>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
-                <!-- a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go. -->
+                <!--
+                  a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a
+                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go.
+                -->
                 <path id="classes">
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar"/>
@@ -361,7 +367,10 @@
                   <fileset dir="${kvorum.root}" includes="LICENSE"/>
                 </copy>
                 <chmod dir="${kvorum.home}/bin" includes="*" perm="755"/>
-                <!-- a hash of the jars; it is part of the cache directory's name, because a cache is only valid for the same jars -->
+                <!--
+                  a hash of the jars; it is part of the cache directory's name, because a cache is only valid for the
+                  same jars
+                -->
                 <checksum algorithm="SHA-256" totalproperty="kvorum.build">
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar,lib/hot-methods"/>
                 </checksum>
@@ -369,7 +378,10 @@
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>
                 </delete>
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
-                <!-- the archive for fast starts from this folder; it is not published, because it is only valid for one JDK and one path -->
+                <!--
+                  the archive for fast starts from this folder; it is not published, because it is only valid for one
+                  JDK and one path
+                -->
                 <exec executable="${kvorum.home}/bin/kvorum" osfamily="unix">
                   <env key="KVORUM_ARCHIVE" value="only"/>
                 </exec>
@@ -429,7 +441,10 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The published files: index, archive and Debian package. They are built after the phase "package", so that `./kvorum`, which builds only that far, starts faster. -->
+      <!--
+        The published files: index, archive and Debian package. They are built after the phase "package", so that
+        `./kvorum`, which builds only that far, starts faster.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

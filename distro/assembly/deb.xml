@@ -1,6 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- The files of the Debian package as one archive, sorted and with fixed file modes, so that every build gives the same result. -->
+<!--
+  The files of the Debian package as one archive, sorted and with fixed file modes, so that every build gives the same
+  result.
+-->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>deb</id>
   <formats>

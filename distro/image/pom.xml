@@ -20,7 +20,10 @@
   <properties>
     <kvorum.home>${project.basedir}/../target/kvorum</kvorum.home>
     <kvorum.image.rest>${project.build.directory}/rest</kvorum.image.rest>
-    <!-- The base image. With "scratch", the image contains only the program, and cannot run without a base that has a shell and Java. The profile "runtime" builds such a base; docs/start/install.md names others. -->
+    <!--
+      The base image. With "scratch", the image contains only the program, and cannot run without a base that has a
+      shell and Java. The profile "runtime" builds such a base; docs/start/install.md names others.
+    -->
     <kvorum.image.base>scratch</kvorum.image.base>
     <kvorum.image>kvorum:${project.version}</kvorum.image>
     <maven.install.skip>true</maven.install.skip>
@@ -182,7 +185,10 @@
   </build>
 
   <profiles>
-    <!-- A complete image, also as an archive for "docker load". Not built by default, because its base needs Debian packages. -->
+    <!--
+      A complete image, also as an archive for "docker load". Not built by default, because its base needs Debian
+      packages.
+    -->
     <profile>
       <id>runtime</id>
       <properties>

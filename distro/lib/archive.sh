@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum. Creates the archive that makes a start fast, if it is missing, and adds it to the options. Both kinds come from
-# a rehearsal, a process that starts, serves some requests and exits:
+# For bin/kvorum. Creates the archive that makes a start fast, if it is missing, and adds it to the options. Both kinds
+# come from a rehearsal, a process that starts, serves some requests and exits:
 #   classes   parsed and verified classes (class-data sharing). The first start creates it.
-#   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled during the
-#             start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The image has one in lib/trained.
+#   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled
+#             during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The image
+#             has one in lib/trained.
 # docs/internals/decisions/0010-compile-during-the-start.md has the reasons for the options.
 
-# Runs Java with these options for the folder $scratch. It runs in the background, so that this script can handle signals.
+# Runs Java with these options for the folder $scratch. It runs in the background, so that this script can handle
+# signals.
 rehearse() {
     # shellcheck disable=SC2086 # options are words
     "$java_home/bin/java" $options $KVORUM_JAVA_OPTS "$@" "-XX:ErrorFile=$scratch/crash.log" -Dkvorum.isolated=false \
@@ -23,8 +25,9 @@ create_classes() {
 # The cache contains no machine code, because it may be used on another processor.
 trained_options='-XX:+UseCompactObjectHeaders -XX:-AOTAdapterCaching -XX:-AOTStubCaching'
 
-# The cache lists all methods that were compiled in its training. So the training compiles the hot methods after a few calls, and
-# the arithmetic of TLS. It collects no profiles (tier 2), because its requests are not those of real clients.
+# The cache lists all methods that were compiled in its training. So the training compiles the hot methods after a few
+# calls, and the arithmetic of TLS. It collects no profiles (tier 2), because its requests are not those of real
+# clients.
 # Netty encrypts a test key in memory, which takes the interpreter many seconds with the usual number of iterations.
 # shellcheck disable=SC2086 # options are words
 create_trained() {
@@ -56,8 +59,9 @@ provide() {
         rm -rf "$cache/rehearsing" "$cache/rehearsal.$other"
     fi
     (set -C && echo $$ >"$cache/rehearsing") 2>/dev/null || return
-    # Try at most twice (a killed attempt counts), because the machine may be too busy the first time. After two failures,
-    # members start without this archive, which is only slower. No start waits for a training, so that is always tried again.
+    # Try at most twice (a killed attempt counts), because the machine may be too busy the first time. After two
+    # failures, members start without this archive, which is only slower. No start waits for a training, so that is
+    # always tried again.
     [ "$state" = retry ] && echo failed >"$cache/$kind.state" || echo retry >"$cache/$kind.state"
     log info "$2"
     scratch=$cache/rehearsal.$$
@@ -78,7 +82,8 @@ provide() {
     rm -rf "$scratch" "$cache/rehearsing"
 }
 
-# The JVM would ignore the trained cache with these options, or refuse to start. Later JDKs may not know its experimental options.
+# The JVM would ignore the trained cache with these options, or refuse to start. Later JDKs may not know its
+# experimental options.
 suits_trained() {
     case "$KVORUM_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" in
     *-javaagent* | *-agentlib* | *--add-* | *--enable-* | *FlightRecord* | *jmxremote* | *ZGC* | *Compressed* | *CompactObject* | \

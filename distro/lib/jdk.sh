@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum and bin/kvorumctl, which set $home. Finds a JDK and sets java_home and java_version; exits if there is none.
+# For bin/kvorum and bin/kvorumctl, which set $home. Finds a JDK and sets java_home and java_version; exits if there is
+# none.
 # Sets cache to a private directory for the class archive, and opens closed standard streams. If there is no such
 # directory because others could change it, distrust has the reason.
 
-# Returns whether only root and this user can change where an absolute path leads, as far as it exists; sets distrust if not.
-# Every directory and link on the way must belong to one of them. Others may write only to a sticky directory, such as /tmp,
-# in which they cannot replace the entries of this user. In a user namespace, root is the owner of /.
+# Returns whether only root and this user can change where an absolute path leads, as far as it exists; sets distrust if
+# not.
+# Every directory and link on the way must belong to one of them. Others may write only to a sticky directory, such as
+# /tmp, in which they cannot replace the entries of this user. In a user namespace, root is the owner of /.
 is_safe() {
     part=$1
     set -- /
@@ -79,7 +81,8 @@ fi
 # The cache contains code, and is only valid for this build and this JDK.
 read -r build <"$home/lib/build"
 
-# Sets cache to a private directory below the given one, if that is safe. In the directory of somebody else, each user has one.
+# Sets cache to a private directory below the given one, if that is safe. In the directory of somebody else, each user
+# has one.
 use_cache() {
     case $1 in
     /*) cache=${1%/} ;;
@@ -117,7 +120,8 @@ else
         use_cache "${TMPDIR:-/tmp}/kvorum-$user"
 fi && distrust= || cache=/dev/null/$build-$java_release
 
-# If a standard stream is closed, Java would take the next file that it opens for it: kvorumctl put would write that file as the value.
+# If a standard stream is closed, Java would take the next file that it opens for it: kvorumctl put would write that
+# file as the value.
 { true 3<&0; } 2>/dev/null || exec </dev/null
 { true 3>&1; } 2>/dev/null || exec >/dev/null
 true 3>&2 || exec 2>/dev/null

@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # For bin/kvorum. Sets memory_options, the Java options that limit memory by the size of the machine or container, and
-# last_words, a command that logs an error when the heap is full. docs/internals/decisions/0003-garbage-collector.md has the reasons.
+# last_words, a command that logs an error when the heap is full. docs/internals/decisions/0003-garbage-collector.md has
+# the reasons.
 
-# The memory of the machine in KiB, or the lowest limit of the process's control group and its parents (cgroup v2 or v1).
+# The memory of the machine in KiB, or the lowest limit of the process's control group and its parents (cgroup v2 or
+# v1).
 memory_kib=0
 [ ! -r /proc/meminfo ] || read -r _ memory_kib _ </proc/meminfo
 limit() {
@@ -28,9 +30,9 @@ if [ -r /proc/self/cgroup ]; then
     done </proc/self/cgroup
 fi
 
-# Half is for the heap and an eighth for connection buffers; the rest is for the JVM itself and the file cache. The log and the
-# engine get another 128 MiB for buffers, so that clients cannot use up the memory for disk writes. The heap has at most
-# 31 GiB, because a larger one needs longer references.
+# Half is for the heap and an eighth for connection buffers; the rest is for the JVM itself and the file cache. The log
+# and the engine get another 128 MiB for buffers, so that clients cannot use up the memory for disk writes. The heap has
+# at most 31 GiB, because a larger one needs longer references.
 memory_options='-XX:MaxRAMPercentage=50'
 if [ "$memory_kib" -gt 0 ]; then
     [ "$memory_kib" -le 65011712 ] || memory_kib=65011712
@@ -38,6 +40,7 @@ if [ "$memory_kib" -gt 0 ]; then
  -Dio.netty.maxDirectMemory=$((memory_kib / 8 * 1024)) -Djdk.nio.maxCachedBufferSize=1048576"
 fi
 
-# The JVM runs this command when the heap is full, and then exits. A semicolon would end the command; %% is a percent sign.
+# The JVM runs this command when the heap is full, and then exits. A semicolon would end the command; %% is a percent
+# sign.
 last_words='{"level":"fatal","ts":"'\''$(date -u +%%Y-%%m-%%dT%%H:%%M:%%SZ)'\''","caller":"bin/kvorum","msg":"out of memory: the heap is full, the member stops"'
 last_words="echo '$last_words"',"hint":"start it with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, or give its machine or container more memory"}'\'' >&2'

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum, if the JVM of the previous start failed before the launcher ran. Tries the same Java options again. If that
-# fails too, logs the reason with advice, and exits.
+# For bin/kvorum, if the JVM of the previous start failed before the launcher ran. Tries the same Java options again. If
+# that fails too, logs the reason with advice, and exits.
 
 # shellcheck disable=SC2086 # options are words
 if ! reason=$("$java_home/bin/java" $options $KVORUM_JAVA_OPTS -version 2>&1); then

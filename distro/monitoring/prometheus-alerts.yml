@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Alerts for a cluster of Kvorum or etcd. Add this file to rule_files of Prometheus; the job must be called "kvorum" or "etcd".
+# Alerts for a cluster of Kvorum or etcd. Add this file to rule_files of Prometheus; the job must be called "kvorum" or
+# "etcd".
 groups:
   - name: kvorum
     rules:

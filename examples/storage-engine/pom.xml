@@ -77,7 +77,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.3</version>
       </plugin>
-      <!-- Makes the jar a bundle: it writes the imports into the manifest, and the component's description beside it. -->
+      <!--
+        Makes the jar a bundle: it writes the imports into the manifest, and the component's description beside it.
+      -->
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>

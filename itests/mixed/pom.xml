@@ -76,7 +76,10 @@
 
   <build>
     <plugins>
-      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and two modules of clusters at once would overload a small machine. -->
+      <!--
+        This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and
+        two modules of clusters at once would overload a small machine.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -17,7 +17,9 @@
   <properties>
     <!-- These tests wait for real frameworks, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <!-- The same JVM access as in the distribution, and a fast compiler, because each framework runs only for seconds. -->
+    <!--
+      The same JVM access as in the distribution, and a fast compiler, because each framework runs only for seconds.
+    -->
     <virtual.machine>-XX:TieredStopAtLevel=1 -ea:org.kvorum... --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/sun.nio.ch=ALL-UNNAMED</virtual.machine>
   </properties>
 
@@ -141,7 +143,10 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- Pax Exam needs its own JVM: it registers URL handlers, which is possible only once, and not after other frameworks -->
+      <!--
+        Pax Exam needs its own JVM: it registers URL handlers, which is possible only once, and not after other
+        frameworks
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -95,7 +95,10 @@
 
   <build>
     <plugins>
-      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and the simulation would take their processors. -->
+      <!--
+        This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and
+        the simulation would take their processors.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -129,7 +132,10 @@
               </includes>
               <systemPropertyVariables>
                 <kvorum.secure>true</kvorum.secure>
-                <!-- Replaces the option that turns off the optimizing compiler, so these members run with the launcher's own options. -->
+                <!--
+                  Replaces the option that turns off the optimizing compiler, so these members run with the launcher's
+                  own options.
+                -->
                 <kvorum.java.opts>-XX:+TieredCompilation</kvorum.java.opts>
               </systemPropertyVariables>
             </configuration>

@@ -97,7 +97,10 @@
 
   <build>
     <plugins>
-      <!-- This plugin never runs. Its dependencies only give the order of the build: the tests read the results of these modules, and of all bundles. -->
+      <!--
+        This plugin never runs. Its dependencies only give the order of the build: the tests read the results of these
+        modules, and of all bundles.
+      -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -34,7 +34,10 @@
       <artifactId>slf4j-api</artifactId>
       <scope>compile</scope>
     </dependency>
-    <!-- ServiceLoader finds these parts at run time. With them, a dependency on this bundle is enough for a member with the engine "memory". -->
+    <!--
+      ServiceLoader finds these parts at run time. With them, a dependency on this bundle is enough for a member with
+      the engine "memory".
+    -->
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.server</artifactId>

@@ -1,10 +1,16 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- Kvorum in Apache Karaf: `feature:repo-add mvn:org.kvorum/kvorum-features/VERSION/xml/features`, then `feature:install kvorum`. For the configuration, see docs/extend/osgi.md. -->
+<!--
+  Kvorum in Apache Karaf: `feature:repo-add mvn:org.kvorum/kvorum-features/VERSION/xml/features`, then `feature:install
+  kvorum`. For the configuration, see docs/extend/osgi.md.
+-->
 <features name="kvorum-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="kvorum" version="${project.version}" description="A member of an etcd cluster">
     <feature>scr</feature>
-    <!-- The distribution's bundles, except those that Karaf already has; `./mvnw -pl itests/published test -Dkvorum.rewrite` updates this list. -->
+    <!--
+      The distribution's bundles, except those that Karaf already has; `./mvnw -pl itests/published test
+      -Dkvorum.rewrite` updates this list.
+    -->
     <bundle dependency="true">mvn:com.google.guava/failureaccess/1.0.3</bundle>
     <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
     <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>

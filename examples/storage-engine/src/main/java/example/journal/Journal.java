@@ -24,8 +24,8 @@ import org.kvorum.bytes.Bytes;
  * writes: bucket, key, value                                               each with its length in 4 bytes before it, -1 for a value that was deleted
  * </pre>
  *
- * The length has a checksum of its own, to tell a batch that a crash has cut short (which nobody was told of, and is dropped) from a length that went bad later
- * (behind which lie batches that must not be dropped).
+ * The length has a checksum of its own, to tell a batch that a crash has cut short (which nobody was told of, and is
+ * dropped) from a length that went bad later (behind which lie batches that must not be dropped).
  */
 final class Journal implements AutoCloseable {
     private static final int HEADER = 12;

@@ -9,7 +9,10 @@ import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
-/** Writes what is alive to a new journal, a piece at a time, while the old one goes on growing; in the end the new one gets what was added meanwhile. */
+/**
+ * Writes what is alive to a new journal, a piece at a time, while the old one goes on growing; in the end the new one
+ * gets what was added meanwhile.
+ */
 final class Rewriting {
     private static final long PIECE_BYTES = 4 << 20;
 

@@ -10,7 +10,8 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The content of the store after a batch. It is immutable, so it serves as its own view, and any number of threads may read it.
+ * The content of the store after a batch. It is immutable, so it serves as its own view, and any number of threads may
+ * read it.
  *
  * @param trees the bucket's records
  * @param bytes how long a file of nothing but these records would be

@@ -4,10 +4,12 @@ package example.journal;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A node of an immutable sorted map, and the map below it; {@code null} is the empty map. A change returns a new root, which shares everything except the path to
- * the record with the old one. Therefore it costs nothing to keep an old state.
+ * A node of an immutable sorted map, and the map below it; {@code null} is the empty map. A change returns a new root,
+ * which shares everything except the path to the record with the old one. Therefore it costs nothing to keep an old
+ * state.
  *
- * <p>It is a treap: sorted by key from left to right, and by a hash of the key from the top down, which keeps it balanced without any bookkeeping.
+ * <p>It is a treap: sorted by key from left to right, and by a hash of the key from the top down, which keeps it
+ * balanced without any bookkeeping.
  */
 record Tree(Bytes key, Bytes value, int weight, Tree left, Tree right) {
     static Bytes get(Tree tree, Bytes key) {

@@ -34,7 +34,10 @@ final class CompareCommands {
 
     private CompareCommands() {}
 
-    /** The common options: servers, rounds, and the output of the results. The exit status is 1 if there was any problem. */
+    /**
+     * The common options: servers, rounds, and the output of the results. The exit status is 1 if there was any
+     * problem.
+     */
     @Command(
             mixinStandardHelpOptions = true,
             sortOptions = false,

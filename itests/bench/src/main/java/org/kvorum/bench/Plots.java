@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench;
 
-import org.kvorum.bench.compare.Metric;
-import java.util.regex.Pattern;
-import java.util.Map;
-import org.knowm.xchart.internal.chartpart.Chart;
-import org.knowm.xchart.CategoryChartBuilder;
-import org.knowm.xchart.CategoryChart;
 import java.awt.Color;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -14,14 +8,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.knowm.xchart.CategoryChart;
+import org.knowm.xchart.CategoryChartBuilder;
 import org.knowm.xchart.VectorGraphicsEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
+import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Measurements;
+import org.kvorum.bench.compare.Metric;
 
 /** Draws measurements as SVG files. */
 final class Plots {

@@ -23,7 +23,9 @@ final class ProgressLine implements Progress {
         this.err = err;
     }
 
-    /** Checks standard error itself, because System.console() checks standard output, and in newer JDKs not even that. */
+    /**
+     * Checks standard error itself, because System.console() checks standard output, and in newer JDKs not even that.
+     */
     private static boolean isTerminal() {
         try {
             String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();

@@ -19,7 +19,9 @@ import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
-/** The claims in the answers of a history: which operation wrote or read a revision, and when each revision was seen. */
+/**
+ * The claims in the answers of a history: which operation wrote or read a revision, and when each revision was seen.
+ */
 final class Claims {
     /** An answer that the store must give at this revision. */
     record Reading(Operation operation, Request request, Response response) {

@@ -10,8 +10,8 @@ import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 
 /**
- * Checks reads of old revisions against compactions. The compacted revision is a separate object, a number that only grows, so it can be checked
- * independently of the keys. Assumes that only clients of the history compact.
+ * Checks reads of old revisions against compactions. The compacted revision is a separate object, a number that only
+ * grows, so it can be checked independently of the keys. Assumes that only clients of the history compact.
  */
 final class CompactionTimes {
     private record Compaction(long revision, long invokedAt, long respondedAt) {}

@@ -15,8 +15,9 @@ import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
 
 /**
- * Checks the final state: all acknowledged writes are there, and nothing else. The final state counts as one more linearizable read of all keys after the
- * last answer. Only if that does not fit, the state is compared key by key, to report what was lost.
+ * Checks the final state: all acknowledged writes are there, and nothing else. The final state counts as one more
+ * linearizable read of all keys after the last answer. Only if that does not fit, the state is compared key by key, to
+ * report what was lost.
  */
 public final class DurabilityChecker {
     private static final String NAME = "durability";

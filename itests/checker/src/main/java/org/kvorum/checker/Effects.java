@@ -67,7 +67,10 @@ final class Effects {
                 || (request instanceof Request.KeepAlive && response instanceof Response.Renewed);
     }
 
-    /** Passes on each operation of the branch that ran, with its answer; a request that is not a transaction is passed on itself. */
+    /**
+     * Passes on each operation of the branch that ran, with its answer; a request that is not a transaction is passed
+     * on itself.
+     */
     static void parts(Request request, Response response, BiConsumer<Request, Response> consumer) {
         if (request instanceof Request.Txn txn && response instanceof Response.TxnDone done) {
             List<Request> taken = done.succeeded() ? txn.success() : txn.failure();

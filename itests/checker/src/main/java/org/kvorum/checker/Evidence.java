@@ -18,8 +18,8 @@ import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
 /**
- * Conclusions from answers about revisions that no answered operation claims. A candidate that contradicts them would fail later anyway; checking this first makes the search much
- * shorter.
+ * Conclusions from answers about revisions that no answered operation claims. A candidate that contradicts them would
+ * fail later anyway; checking this first makes the search much shorter.
  *
  * <pre>
  *  a read at revision 12 shows a@3..9 v4 (created at 3, written last at 9, four puts in all)

@@ -17,13 +17,17 @@ import org.kvorum.checker.history.Response;
 import org.kvorum.checker.history.WatchEvent;
 
 /**
- * Replays the revisions in order, and fills each gap with an operation of unknown outcome or with the end of a lease. If an answer does not fit, the search
- * returns to the last gap. It never repeats a combination of revision, used operations and state. One object for each search; one thread.
+ * Replays the revisions in order, and fills each gap with an operation of unknown outcome or with the end of a lease.
+ * If an answer does not fit, the search returns to the last gap. It never repeats a combination of revision, used
+ * operations and state. One object for each search; one thread.
  */
 final class GapSearch {
     private record Remains(long revision, long used, long state) {}
 
-    /** A gap with the candidates tried so far: first the open operations in descending order, then the leases in ascending order. */
+    /**
+     * A gap with the candidates tried so far: first the open operations in descending order, then the leases in
+     * ascending order.
+     */
     private static final class Choice {
         final KvState.Mark mark;
         final Remains remains;
@@ -56,7 +60,8 @@ final class GapSearch {
     /**
      * Prepares a search.
      *
-     * @param earlyExpiry whether a lease may end too early; otherwise such a lease would be reported as a violation of linearizability
+     * @param earlyExpiry whether a lease may end too early; otherwise such a lease would be reported as a violation of
+     *     linearizability
      */
     GapSearch(Claims claims, boolean earlyExpiry, long stepsMax) {
         this.claims = claims;
@@ -215,8 +220,9 @@ final class GapSearch {
     }
 
     /**
-     * Returns whether every other way to fill the gaps has the same problem: a read of this key had the same result in all of them, and no later gap can have
-     * changed the key. Without this check, the whole search space of an incorrect history would be visited.
+     * Returns whether every other way to fill the gaps has the same problem: a read of this key had the same result in
+     * all of them, and no later gap can have changed the key. Without this check, the whole search space of an
+     * incorrect history would be visited.
      */
     private boolean isInevitable(long revision, Claims.Reading reading) {
         if (!(reading.request() instanceof Request.Range range)

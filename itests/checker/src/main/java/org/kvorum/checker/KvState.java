@@ -102,8 +102,8 @@ final class KvState {
     }
 
     /**
-     * Executes the request. For a read of an older revision inside a transaction, returns the answer in {@code seen}, because such reads are checked at that
-     * revision.
+     * Executes the request. For a read of an older revision inside a transaction, returns the answer in {@code seen},
+     * because such reads are checked at that revision.
      */
     Execution execute(Request request, @Nullable Response seen) {
         var events = new ArrayList<WatchEvent>();

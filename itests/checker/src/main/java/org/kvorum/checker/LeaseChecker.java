@@ -13,11 +13,13 @@ import org.kvorum.checker.history.Response;
 import org.kvorum.checker.history.WatchEvent;
 
 /**
- * Checks leases: no lease expires before its TTL has passed since the last renewal; a revoke deletes all keys of the lease; no key is attached to a lease
- * that was never granted or is gone; and no client is told that a lease is gone while it must exist. The revision log already proves that the keys of a lease
- * are deleted in one revision; a store that does anything else is not linearizable.
+ * Checks leases: no lease expires before its TTL has passed since the last renewal; a revoke deletes all keys of the
+ * lease; no key is attached to a lease that was never granted or is gone; and no client is told that a lease is gone
+ * while it must exist. The revision log already proves that the keys of a lease are deleted in one revision; a store
+ * that does anything else is not linearizable.
  *
- * <p>A lease may expire late, if there was no leader, but never early. {@code slack} allows for differences between the clocks of the store and the clients.
+ * <p>A lease may expire late, if there was no leader, but never early. {@code slack} allows for differences between the
+ * clocks of the store and the clients.
  */
 public final class LeaseChecker {
     private static final String NAME = "lease";

@@ -6,8 +6,8 @@ import org.kvorum.checker.history.History;
 /**
  * Decides whether a history is linearizable as one store with revisions. The package description explains the method.
  *
- * <p>At first, serializable reads, watches and revokes are used as evidence. If there is no valid order with them, there may still be one without; then their
- * own checkers report which of them was wrong.
+ * <p>At first, serializable reads, watches and revokes are used as evidence. If there is no valid order with them,
+ * there may still be one without; then their own checkers report which of them was wrong.
  */
 public final class LinearizabilityChecker {
     private static final long STEPS_MAX = 3_000_000;
@@ -24,7 +24,10 @@ public final class LinearizabilityChecker {
         this.stepsMax = stepsMax;
     }
 
-    /** Returns the verdict. {@link Verdict.Linearizable} does not exclude a lease that ended too early: {@link LeaseChecker} checks that. */
+    /**
+     * Returns the verdict. {@link Verdict.Linearizable} does not exclude a lease that ended too early:
+     * {@link LeaseChecker} checks that.
+     */
     public Verdict check(History history) {
         Verdict best = search(new Claims(history, true));
         if (best instanceof Verdict.Linearizable) {

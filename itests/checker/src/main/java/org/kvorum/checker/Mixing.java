@@ -3,7 +3,10 @@ package org.kvorum.checker;
 
 import org.kvorum.bytes.Bytes;
 
-/** 64-bit hashes. With the 32 bits of hashCode(), two different states could have the same hash, and a correct history could be reported as wrong. */
+/**
+ * 64-bit hashes. With the 32 bits of hashCode(), two different states could have the same hash, and a correct history
+ * could be reported as wrong.
+ */
 final class Mixing {
     private Mixing() {}
 

@@ -14,7 +14,9 @@ import org.kvorum.checker.history.KeyValue;
 import org.kvorum.checker.history.Operation;
 import org.kvorum.checker.history.WatchEvent;
 
-/** The order that was found: the changes and the author of each revision, and the store at every revision. Immutable. */
+/**
+ * The order that was found: the changes and the author of each revision, and the store at every revision. Immutable.
+ */
 public final class RevisionLog {
     /**
      * The changes of one revision.

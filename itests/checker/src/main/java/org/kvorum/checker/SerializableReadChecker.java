@@ -11,7 +11,10 @@ import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
 
-/** Checks serializable reads: they may be stale, but each must return the whole store at the revision of its header, which must have existed by then. */
+/**
+ * Checks serializable reads: they may be stale, but each must return the whole store at the revision of its header,
+ * which must have existed by then.
+ */
 public final class SerializableReadChecker {
     private static final String NAME = "serializable";
 

@@ -6,7 +6,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.checker.history.Operation;
 
-/** The time at which each revision was seen first. From then on, no linearizable operation with an earlier place may be invoked. */
+/**
+ * The time at which each revision was seen first. From then on, no linearizable operation with an earlier place may be
+ * invoked.
+ */
 final class TimeBounds {
     private record Sight(long at, @Nullable Operation by) {}
 

@@ -12,9 +12,10 @@ import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
 /**
- * Checks watches: events are ordered, unique, atomic (only fragments split a revision), reliable (no gaps after the first revision), resumable (a watch from
- * an old revision receives everything since), bookmarkable (a progress message follows all events up to its revision), filtered as requested, and have the
- * correct previous values. A watch ends only by request or because of a compaction. Events that are missing at the end of the history may still be on their
+ * Checks watches: events are ordered, unique, atomic (only fragments split a revision), reliable (no gaps after the
+ * first revision), resumable (a watch from an old revision receives everything since), bookmarkable (a progress message
+ * follows all events up to its revision), filtered as requested, and have the correct previous values. A watch ends
+ * only by request or because of a compaction. Events that are missing at the end of the history may still be on their
  * way; end a watch with a progress message to have its end checked.
  */
 public final class WatchChecker {

@@ -10,8 +10,9 @@ import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 
 /**
- * The textbook version of Wing and Gong's search, for at most 62 operations: tries every possible next operation, without using revisions, evidence or time
- * bounds. Supports only linearizable operations without leases. Used to test the checker.
+ * The textbook version of Wing and Gong's search, for at most 62 operations: tries every possible next operation,
+ * without using revisions, evidence or time bounds. Supports only linearizable operations without leases. Used to test
+ * the checker.
  */
 final class Exhaustive {
     private record Tried(long done, long state, long revision) {}

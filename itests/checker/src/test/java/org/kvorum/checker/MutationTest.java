@@ -18,7 +18,10 @@ import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
-/** Changes correct histories at random places. Each change must be detected, unless an exhaustive search shows that the history is still correct. */
+/**
+ * Changes correct histories at random places. Each change must be detected, unless an exhaustive search shows that the
+ * history is still correct.
+ */
 class MutationTest {
     @Test
     void agreesWithExhaustiveSearchOnSmallBrokenHistories() {

@@ -13,12 +13,16 @@ import org.kvorum.api.member.Member;
 import org.kvorum.checker.history.Request;
 
 /**
- * Checks that every request of a user was allowed or refused according to the users and roles at that time. The members reveal them for each auth revision; all members must agree.
+ * Checks that every request of a user was allowed or refused according to the users and roles at that time. The members
+ * reveal them for each auth revision; all members must agree.
  */
 final class Authorization {
     private final World world;
     private final Map<Long, Rights> rights = new HashMap<>();
-    /** The auth revisions at which authentication was disabled, and those at which it was enabled. A revision can be in both sets. */
+    /**
+     * The auth revisions at which authentication was disabled, and those at which it was enabled. A revision can be in
+     * both sets.
+     */
     private final Set<Long> disabledAt = new HashSet<>();
 
     private final Set<Long> enabledAt = new HashSet<>();
@@ -57,7 +61,10 @@ final class Authorization {
         }
     }
 
-    /** Remembers a request that is being sent to the member. It sees all users and roles that any member has, or if it is serializable, those of this member. */
+    /**
+     * Remembers a request that is being sent to the member. It sees all users and roles that any member has, or if it
+     * is serializable, those of this member.
+     */
     Sent send(Member member, Caller caller, Request request) {
         return new Sent(caller, request, isSerializable(request) ? member.auth().revision() : newest);
     }
@@ -104,7 +111,9 @@ final class Authorization {
         }
     }
 
-    /** Checks that a request that continues, such as a watch, was still allowed at some time since the auth revision. */
+    /**
+     * Checks that a request that continues, such as a watch, was still allowed at some time since the auth revision.
+     */
     void checkStill(@Nullable Sent sent, long revision) {
         if (sent != null) {
             check(new Sent(sent.caller(), sent.request(), Math.max(sent.revision(), revision)), null);

@@ -25,14 +25,20 @@ import org.kvorum.checker.history.Response;
 final class Client {
     static final int TTL_SECONDS_MAX = 8;
 
-    /** All clients together slow down after this many requests, and write short values after this many bytes, so that every run is short. */
+    /**
+     * All clients together slow down after this many requests, and write short values after this many bytes, so that
+     * every run is short.
+     */
     private static final int FAST_REQUESTS_MAX = 1200;
 
     private static final long LARGE_BYTES_MAX = 1_200_000;
     private static final Duration SLOW_THINK = Duration.ofMillis(300);
     private static final int COLD_KEYS = 150;
 
-    /** The client's timeouts. With short ones, many requests have an unknown outcome; with long ones, the client is idle for longer. */
+    /**
+     * The client's timeouts. With short ones, many requests have an unknown outcome; with long ones, the client is idle
+     * for longer.
+     */
     private static final List<Duration> PATIENCE =
             List.of(Duration.ofMillis(200), Duration.ofMillis(700), Duration.ofSeconds(2), Duration.ofSeconds(9));
 
@@ -225,7 +231,10 @@ final class Client {
         }
     }
 
-    /** Returns the user that sends the request. Requests for which the model does not know the rules come from the process itself. */
+    /**
+     * Returns the user that sends the request. Requests for which the model does not know the rules come from the
+     * process itself.
+     */
     private Caller caller(Member member, Request request) {
         if (!scenario.get(Scenario.USERS) || goodbye || !isAboutKeys(request) || usesLease(request)) {
             return Caller.process();

@@ -16,8 +16,9 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.simulator.Damage.Kind;
 
 /**
- * Chooses a damage of one file that the member must notice, or that must do no harm. That is any damage of any file, except at the end of the log: a log that has
- * lost its last records looks like one whose last write was interrupted. So the last segment is changed only
+ * Chooses a damage of one file that the member must notice, or that must do no harm. That is any damage of any file,
+ * except at the end of the log: a log that has lost its last records looks like one whose last write was interrupted.
+ * So the last segment is changed only
  *
  * <ul>
  *   <li>before an entry that the database has applied, or

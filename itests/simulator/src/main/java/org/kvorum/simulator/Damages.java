@@ -16,8 +16,8 @@ import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.simulator.Damage.Kind;
 
 /**
- * Damages the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or answer with errors; all other checks stay in force.
- * The operator then replaces the member, or puts the undamaged data back.
+ * Damages the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or answer
+ * with errors; all other checks stay in force. The operator then replaces the member, or puts the undamaged data back.
  */
 final class Damages {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
@@ -186,7 +186,10 @@ final class Damages {
         world.start(now.machine);
     }
 
-    /** Returns whether the damaged file is an old segment that is still part of the log. No start has read it so far, but a later one may. */
+    /**
+     * Returns whether the damaged file is an old segment that is still part of the log. No start has read it so far,
+     * but a later one may.
+     */
     private static boolean isUnreadSegment(Damage damage, MemoryDisk disk) {
         long number = segmentNumber(damage.file());
         boolean purged = damage.after() != null && disk.contentOf(damage.file()) == null;

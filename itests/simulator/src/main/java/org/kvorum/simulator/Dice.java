@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Random numbers for one purpose. A separate source for each purpose prevents a change of one from changing all others. */
+/**
+ * Random numbers for one purpose. A separate source for each purpose prevents a change of one from changing all others.
+ */
 final class Dice {
     private final SplittableRandom random;
 

@@ -290,7 +290,10 @@ final class Faults {
         return loops.isEmpty() || dice.chance(0.2) ? APPLY_LOOP : dice.oneOf(loops);
     }
 
-    /** Proposes transactions whose condition is false. They fill the log and the messages, but change nothing, so the history does not need them. */
+    /**
+     * Proposes transactions whose condition is false. They fill the log and the messages, but change nothing, so the
+     * history does not need them.
+     */
     private void burst(Member member) {
         if (BURSTS_MAX < ++bursts) {
             return;

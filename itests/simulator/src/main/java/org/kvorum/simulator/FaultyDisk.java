@@ -105,7 +105,9 @@ final class FaultyDisk {
         failingSteps = List.of();
     }
 
-    /** Cuts the power just before a sync, when the most is unsynced, after this number of other syncs of these files. */
+    /**
+     * Cuts the power just before a sync, when the most is unsynced, after this number of other syncs of these files.
+     */
     void cutPowerAtSync(Files files, int after) {
         trace.add(() -> name + " loses power after " + after + " more syncs of " + files);
         lastSynced = files;

@@ -29,8 +29,8 @@ final class Invariants {
     /**
      * The parameters of a hash.
      *
-     * @param compaction whether a compaction computed the hash. If a compaction keeps only deletions, etcd's two kinds of hashes differ, and so do
-     *     ours
+     * @param compaction whether a compaction computed the hash. If a compaction keeps only deletions, etcd's two kinds
+     *     of hashes differ, and so do ours
      */
     private record Hashed(long revision, long compactRevision, boolean compaction) {}
 

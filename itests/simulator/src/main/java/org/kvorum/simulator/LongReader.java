@@ -18,8 +18,8 @@ import org.kvorum.checker.history.Response;
 import org.kvorum.command.RangeRequest;
 
 /**
- * Reads a backup, or all keys, in pieces over some seconds, while the member writes, compacts and defragments. The result goes into the history as a serializable
- * read of all keys.
+ * Reads a backup, or all keys, in pieces over some seconds, while the member writes, compacts and defragments. The
+ * result goes into the history as a serializable read of all keys.
  */
 final class LongReader {
     private static final int PIECES = 4;

@@ -113,7 +113,10 @@ final class Machine {
         }
     }
 
-    /** Returns a machine in another network with the files of this one. Its member starts with {@code --force-new-cluster} until that has succeeded. */
+    /**
+     * Returns a machine in another network with the files of this one. Its member starts with
+     * {@code --force-new-cluster} until that has succeeded.
+     */
     Machine forced(SimNetwork other) {
         var forced = new Machine(
                 run, other, number, true, () -> List.of("--initial-cluster=" + name + "=" + World.peerUrl(number)));
@@ -162,7 +165,10 @@ final class Machine {
         return running == null ? Optional.empty() : process;
     }
 
-    /** Returns whether the member has a reason to stop, or to answer with any error. It never has a reason to answer with wrong data. */
+    /**
+     * Returns whether the member has a reason to stop, or to answer with any error. It never has a reason to answer
+     * with wrong data.
+     */
     boolean mayFail() {
         return damaged || disk.hasFailed() || environment.disk().isPowerOff();
     }
@@ -268,7 +274,10 @@ final class Machine {
         environment.disk().cutPowerAfter(changes);
     }
 
-    /** Begins an orderly stop; completes when the member has handed over its leadership, if it can. It never completes if the process ends first. */
+    /**
+     * Begins an orderly stop; completes when the member has handed over its leadership, if it can. It never completes
+     * if the process ends first.
+     */
     CompletableFuture<Void> resign() {
         var now = running;
         trace.add(() -> name + " resigns");
@@ -381,7 +390,10 @@ final class Machine {
         return files;
     }
 
-    /** Returns the size of the database file, without the remains of an interrupted write at its end; 0 if the data is in another engine. */
+    /**
+     * Returns the size of the database file, without the remains of an interrupted write at its end; 0 if the data is
+     * in another engine.
+     */
     long databaseBytes() {
         var content = environment.disk().contentOf(Database.FILE);
         boolean used = process()
@@ -396,7 +408,9 @@ final class Machine {
         complained = false;
     }
 
-    /** Returns whether the member has refused to start, has stopped, or has reported damage since a file was damaged. */
+    /**
+     * Returns whether the member has refused to start, has stopped, or has reported damage since a file was damaged.
+     */
     boolean hasComplained() {
         return complained || knowsDamage();
     }

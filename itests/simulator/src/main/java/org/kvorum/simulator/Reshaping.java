@@ -129,8 +129,8 @@ final class Reshaping {
     }
 
     /**
-     * Returns whether each member needs a removed one for a quorum. That happens, as in etcd, if the removed member ends before the others have learned that the
-     * removal is committed. Only {@code --force-new-cluster} helps then.
+     * Returns whether each member needs a removed one for a quorum. That happens, as in etcd, if the removed member
+     * ends before the others have learned that the removal is committed. Only {@code --force-new-cluster} helps then.
      */
     boolean isStranded() {
         return world.leader().isEmpty()
@@ -143,7 +143,10 @@ final class Reshaping {
                                 <= voters(member) / 2);
     }
 
-    /** Returns whether the removal of a machine's member was requested. A removed member refuses {@code --force-new-cluster}. */
+    /**
+     * Returns whether the removal of a machine's member was requested. A removed member refuses
+     * {@code --force-new-cluster}.
+     */
     boolean mayBeRemoved(Machine machine) {
         return unwanted.contains(machine.name());
     }

@@ -21,8 +21,9 @@ import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.wal.FileWalFactory;
 
 /**
- * Makes a data directory of a backup, as {@code etcdutl snapshot restore} does: the database gets the new members, and a new log begins with one entry for each of
- * them and a snapshot. So this log begins at index 1, but does not hold the history of the data.
+ * Makes a data directory of a backup, as {@code etcdutl snapshot restore} does: the database gets the new members, and
+ * a new log begins with one entry for each of them and a snapshot. So this log begins at index 1, but does not hold the
+ * history of the data.
  */
 final class Restore {
     private static final Path MEMBER = Path.of("/data/member");

@@ -12,7 +12,8 @@ import org.kvorum.checker.history.Request;
 import org.kvorum.command.Permission;
 
 /**
- * The model of etcd's permissions: the users and roles at one auth revision, and a slow but simple answer to whether a request is allowed.
+ * The model of etcd's permissions: the users and roles at one auth revision, and a slow but simple answer to whether a
+ * request is allowed.
  *
  * @param users the roles of each user
  * @param roles the permissions of each role
@@ -54,8 +55,8 @@ record Rights(Map<String, List<String>> users, Map<String, List<Permission>> rol
     }
 
     /**
-     * Goes from key to key: each permission that contains the current one leads to the key after its end. As in etcd, an interval without keys needs the permission for its first
-     * key.
+     * Goes from key to key: each permission that contains the current one leads to the key after its end. As in etcd,
+     * an interval without keys needs the permission for its first key.
      */
     private boolean allow(String user, KeyRange keys, int type) {
         var granted = users.getOrDefault(user, List.of());

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The parameters of a run. The seed chooses each of them with dice of its own, so a new parameter changes no other. A run has only some of the faults, because one
- * fault may hide the effects of another. Immutable.
+ * The parameters of a run. The seed chooses each of them with dice of its own, so a new parameter changes no other. A
+ * run has only some of the faults, because one fault may hide the effects of another. Immutable.
  */
 public final class Scenario {
     /** A parameter, and how a seed chooses it. */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.raft.Message;
 
-/** The simulated network between the machines. Each direction between two machines can lose, duplicate, delay and reorder messages independently. */
+/**
+ * The simulated network between the machines. Each direction between two machines can lose, duplicate, delay and
+ * reorder messages independently.
+ */
 final class SimNetwork {
     private record Wire(String from, String to) {}
 
@@ -52,7 +55,10 @@ final class SimNetwork {
         listening.values().removeIf(transport::equals);
     }
 
-    /** Called when the process on a machine has ended. Its peers notice the closed connections, except after a power failure. */
+    /**
+     * Called when the process on a machine has ended. Its peers notice the closed connections, except after a power
+     * failure.
+     */
     void processEnded(String machine, boolean dark) {
         List<SimTransport> gone = listening.values().stream()
                 .filter(transport -> transport.machine().equals(machine))

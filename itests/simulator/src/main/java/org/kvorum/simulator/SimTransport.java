@@ -25,7 +25,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 
-/** The transport of one member in the simulated network. Every message is encoded and decoded, so that objects shared by mistake are detected. */
+/**
+ * The transport of one member in the simulated network. Every message is encoded and decoded, so that objects shared by
+ * mistake are detected.
+ */
 final class SimTransport implements Transport {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
 

@@ -47,7 +47,10 @@ public final class Statistics {
         return virtualNanos / (double) Math.max(1, cpuNanos);
     }
 
-    /** Returns whether more than one history in a hundred is undecided. The checkers have then seen too little to call the runs correct. */
+    /**
+     * Returns whether more than one history in a hundred is undecided. The checkers have then seen too little to call
+     * the runs correct.
+     */
     public boolean hasTooManyUndecided() {
         return (runs + RUNS_PER_UNDECIDED_MIN - 1) / RUNS_PER_UNDECIDED_MIN < undecided;
     }

@@ -21,7 +21,10 @@ import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchEvent;
 
-/** A client with several watches on one stream. When the stream breaks, it continues them at the same place on another member. */
+/**
+ * A client with several watches on one stream. When the stream breaks, it continues them at the same place on another
+ * member.
+ */
 final class Watching {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
 
@@ -149,7 +152,10 @@ final class Watching {
         /** Requested watches without a response yet, in order. */
         private final List<Wish> asked = new ArrayList<>();
 
-        /** The auth revisions of the member at the last two looks. Events that were on their way before a change may still arrive. */
+        /**
+         * The auth revisions of the member at the last two looks. Events that were on their way before a change may
+         * still arrive.
+         */
         private long authRevision;
 
         private long earlierAuthRevision;
@@ -206,7 +212,10 @@ final class Watching {
                     sent.caller()));
         }
 
-        /** Returns the request as a read of the same keys, which needs the same permission. In the end, all watches must complete, so they come from the process itself. */
+        /**
+         * Returns the request as a read of the same keys, which needs the same permission. In the end, all watches must
+         * complete, so they come from the process itself.
+         */
         private Authorization.Sent ask(Wish wish) {
             var member = machine.process().orElseThrow();
             var caller = Caller.process();

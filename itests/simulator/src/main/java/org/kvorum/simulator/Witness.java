@@ -10,8 +10,9 @@ import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchMessage;
 
 /**
- * Hears every revision on every member, and checks that all members make the same changes. Its record goes into the history as a watch of all keys. So the checker
- * knows what each revision has changed, and need not guess which of the requests of unknown outcome were executed.
+ * Hears every revision on every member, and checks that all members make the same changes. Its record goes into the
+ * history as a watch of all keys. So the checker knows what each revision has changed, and need not guess which of the
+ * requests of unknown outcome were executed.
  */
 final class Witness {
     private static final int CLIENT = 900;

@@ -224,7 +224,10 @@ final class World {
         }
     }
 
-    /** Checks that the member reports the size of its file, and that a defragmentation makes it small, even if a backup is being read at first. */
+    /**
+     * Checks that the member reports the size of its file, and that a defragmentation makes it small, even if a backup
+     * is being read at first.
+     */
     private void checkSize(Machine machine) {
         // The size does not include the temporary pages of a running defragmentation.
         if (!goUntil(() -> !machine.isDefragmenting(), HEALING_MAX)) {
@@ -259,7 +262,10 @@ final class World {
 
     // ------------------------------------------------------------ disasters
 
-    /** Loses all members, and returns a cluster that is restored from the last backup. Returns this one if there is no backup. */
+    /**
+     * Loses all members, and returns a cluster that is restored from the last backup. Returns this one if there is no
+     * backup.
+     */
     private World restore() throws IOException {
         leader().ifPresent(machine ->
                 machine.member().ifPresent(new LongReader(this, machine, Duration.ZERO)::readBackup));
@@ -285,7 +291,10 @@ final class World {
         return heir;
     }
 
-    /** Loses all members but one, and returns the cluster that it makes with {@code --force-new-cluster}. Returns this one if no member is fit for that. */
+    /**
+     * Loses all members but one, and returns the cluster that it makes with {@code --force-new-cluster}. Returns this
+     * one if no member is fit for that.
+     */
     private World forceNewCluster() {
         var fit = machines.stream()
                 .filter(machine ->
@@ -528,7 +537,9 @@ final class World {
         return machines;
     }
 
-    /** Returns the machine whose member considers itself the leader; if there are several, that with the highest term. */
+    /**
+     * Returns the machine whose member considers itself the leader; if there are several, that with the highest term.
+     */
     Optional<Machine> leader() {
         return machines.stream()
                 .filter(machine -> machine.member().filter(Member::isLeader).isPresent())

@@ -484,7 +484,10 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** The login of a watch is checked only on the hub's loop, where any change of a role since its arrival makes it look outdated. */
+    /**
+     * The login of a watch is checked only on the hub's loop, where any change of a role since its arrival makes it
+     * look outdated.
+     */
     WATCH_REFUSED_FOR_ANOTHER_ROLE(Mixture.waitingUsers()) {
         @Override
         public Parts on(Parts parts, String machine) {
@@ -675,7 +678,10 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** A leader reads without asking as long as it has applied no second voter, although that one may acknowledge writes already. */
+    /**
+     * A leader reads without asking as long as it has applied no second voter, although that one may acknowledge writes
+     * already.
+     */
     LOCAL_READ_BEFORE_A_PROMOTION_IS_APPLIED(faults(RESIZE, RESIZE, STALLED_LOOP)
             .and(MEMBERS, 1)
             .and(STRICT_RECONFIG, false)
@@ -717,7 +723,9 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** The database is trusted without a checksum, so a flipped bit in a child pointer or in a record changes the keys. */
+    /**
+     * The database is trusted without a checksum, so a flipped bit in a child pointer or in a record changes the keys.
+     */
     DATABASE_WITHOUT_CHECKSUM(faults(WRONG_BYTES)
             .and(MEMBERS, 2)
             .and(CALM, Duration.ofMillis(300))

@@ -11,7 +11,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks that the simulation detects every mutant. */
 @DisabledIfSystemProperty(named = ClusterSimTest.LENGTH, matches = "short")
 final class MutantTest {
-    /** A change of the product changes the runs of all seeds. The mixture of a mutant finds it with at least every third seed, so it is not missed by chance. */
+    /**
+     * A change of the product changes the runs of all seeds. The mixture of a mutant finds it with at least every third
+     * seed, so it is not missed by chance.
+     */
     private static final int SEEDS_MAX = 40;
 
     @ParameterizedTest

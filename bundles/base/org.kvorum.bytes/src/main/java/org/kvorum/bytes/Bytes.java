@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable string of bytes, ordered as unsigned bytes, as etcd orders keys.
  *
- * <p>It may be a window into a larger array, so that a value in a request reaches the log, the engine and the watchers without a copy. Use {@link #compact()}
- * before keeping a small window of a large array for long.
+ * <p>It may be a window into a larger array, so that a value in a request reaches the log, the engine and the watchers
+ * without a copy. Use {@link #compact()} before keeping a small window of a large array for long.
  */
 public final class Bytes implements Comparable<Bytes> {
     /** The empty string. */
@@ -133,7 +133,9 @@ public final class Bytes implements Comparable<Bytes> {
         return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
     }
 
-    /** Returns the array that holds the bytes, for code that hands them on without a copy; it must never be written to. */
+    /**
+     * Returns the array that holds the bytes, for code that hands them on without a copy; it must never be written to.
+     */
     public byte[] backingArray() {
         return array;
     }

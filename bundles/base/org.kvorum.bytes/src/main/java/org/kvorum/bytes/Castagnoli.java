@@ -4,10 +4,11 @@ package org.kvorum.bytes;
 import java.util.zip.CRC32C;
 
 /**
- * CRC-32C that can continue from any earlier value. etcd's log chains it from record to record, and etcd's hashes chain it from pair to pair.
+ * CRC-32C that can continue from any earlier value. etcd's log chains it from record to record, and etcd's hashes chain
+ * it from pair to pair.
  *
- * <p>The JDK's {@link CRC32C} uses processor instructions but always starts at zero. To continue from another value, the plain checksum of the data is
- * combined with that value by a multiplication in GF(2).
+ * <p>The JDK's {@link CRC32C} uses processor instructions but always starts at zero. To continue from another value,
+ * the plain checksum of the data is combined with that value by a multiplication in GF(2).
  */
 public final class Castagnoli {
     /** The reversed Castagnoli polynomial. */
@@ -17,12 +18,17 @@ public final class Castagnoli {
 
     private Castagnoli() {}
 
-    /** Returns the checksum after {@code data}, where {@code crc} is the checksum of all earlier data (0 at the start). */
+    /**
+     * Returns the checksum after {@code data}, where {@code crc} is the checksum of all earlier data (0 at the start).
+     */
     public static int update(int crc, Bytes data) {
         return update(crc, data.backingArray(), data.backingOffset(), data.length());
     }
 
-    /** Returns the checksum after {@code length} bytes of {@code array}, where {@code crc} is the checksum of all earlier data. */
+    /**
+     * Returns the checksum after {@code length} bytes of {@code array}, where {@code crc} is the checksum of all
+     * earlier data.
+     */
     public static int update(int crc, byte[] array, int offset, int length) {
         var plain = new CRC32C();
         plain.update(array, offset, length);

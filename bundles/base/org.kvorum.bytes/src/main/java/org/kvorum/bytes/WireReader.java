@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one protobuf message field by field, without copying: byte fields come out as windows of the message. It accepts the same bytes as the protobuf of Go,
- * which etcd uses.
+ * Reads one protobuf message field by field, without copying: byte fields come out as windows of the message. It
+ * accepts the same bytes as the protobuf of Go, which etcd uses.
  *
  * <pre>{@code
  * var in = new WireReader(message);
@@ -29,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>It selects by {@link #tag()}, because a known number with another wire type is an unknown field.
  *   <li>It reads to the end, and judges a value only then, because the last value of a field counts.
- *   <li>It reads an embedded message that is not repeated with {@link #merged}, because the parts of such a field add up.
- *   <li>It also decodes the texts and messages that it does not need, because they make the whole message invalid if they are malformed.
+ *   <li>It reads an embedded message that is not repeated with {@link #merged}, because the parts of such a field add
+ *       up.
+ *   <li>It also decodes the texts and messages that it does not need, because they make the whole message invalid if
+ *       they are malformed.
  * </ul>
  *
- * <p>After each successful {@link #next()} exactly one of the value methods or {@link #skip()} must be called. Every method throws
- * {@link WireFormatException} for malformed input, also when the wire type is not the one asked for.
+ * <p>After each successful {@link #next()} exactly one of the value methods or {@link #skip()} must be called. Every
+ * method throws {@link WireFormatException} for malformed input, also when the wire type is not the one asked for.
  */
 public final class WireReader {
     private static final int FIELD_BITS = 29;
@@ -79,7 +81,9 @@ public final class WireReader {
         }
     }
 
-    /** Looks up one field that contains bytes; empty if it is missing. Like all look-ups, it reads the whole message. */
+    /**
+     * Looks up one field that contains bytes; empty if it is missing. Like all look-ups, it reads the whole message.
+     */
     public static Bytes findBytes(int field, Bytes message) {
         var found = Bytes.EMPTY;
         var in = new WireReader(message);
@@ -145,7 +149,10 @@ public final class WireReader {
         return tag & FIELD_MAX;
     }
 
-    /** Returns the current field as a varint: int64, uint64, and int32, uint32 and enums sign- or zero-extended as written. */
+    /**
+     * Returns the current field as a varint: int64, uint64, and int32, uint32 and enums sign- or zero-extended as
+     * written.
+     */
     public long varint() {
         expect(VARINT);
         return rawVarint();
@@ -188,8 +195,8 @@ public final class WireReader {
     }
 
     /**
-     * Returns the current field, an embedded message, merged into its earlier parts. Copies only if there are several parts, and each part once, unless the
-     * caller merges another field in between.
+     * Returns the current field, an embedded message, merged into its earlier parts. Copies only if there are several
+     * parts, and each part once, unless the caller merges another field in between.
      *
      * @param earlier the result for the last occurrence of the field; {@code null} or empty for the first one
      */

@@ -6,10 +6,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Writes one protobuf message into a growing array. If fields are written in ascending order, the bytes equal those of other protobuf runtimes; etcd's hashes
- * need that.
+ * Writes one protobuf message into a growing array. If fields are written in ascending order, the bytes equal those of
+ * other protobuf runtimes; etcd's hashes need that.
  *
- * <p>The plain methods omit a default value, as proto3 does; the {@code …Present} methods write it, as proto2 does for a field that was set.
+ * <p>The plain methods omit a default value, as proto3 does; the {@code …Present} methods write it, as proto2 does for
+ * a field that was set.
  */
 public final class WireWriter {
     /** The largest size of a number in bytes. The writer reserves as much for each number. */
@@ -93,7 +94,10 @@ public final class WireWriter {
         return this;
     }
 
-    /** Writes the tag and the length of an embedded message whose size is known; the caller writes its fields next. Unlike {@link #message}, it moves nothing. */
+    /**
+     * Writes the tag and the length of an embedded message whose size is known; the caller writes its fields next.
+     * Unlike {@link #message}, it moves nothing.
+     */
     public WireWriter beginMessage(int field, int size) {
         return rawVarint(((long) field << 3) | 2).rawVarint(size);
     }
@@ -108,7 +112,10 @@ public final class WireWriter {
         return this;
     }
 
-    /** Leaves out the next bytes, and returns their position in {@link #backingArray()}, where the caller must write them after the last call of this writer. */
+    /**
+     * Leaves out the next bytes, and returns their position in {@link #backingArray()}, where the caller must write
+     * them after the last call of this writer.
+     */
     public int gap(int bytes) {
         ensure(bytes);
         int start = length;
@@ -154,7 +161,10 @@ public final class WireWriter {
         return array.length - length <= 16 ? Bytes.wrap(array, 0, length) : Bytes.wrap(Arrays.copyOf(array, length));
     }
 
-    /** Like {@link #toBytes}, but never copies. For a message that is sent and not stored, because the unused capacity stays in memory with it. */
+    /**
+     * Like {@link #toBytes}, but never copies. For a message that is sent and not stored, because the unused capacity
+     * stays in memory with it.
+     */
     public Bytes toBytesInPlace() {
         return Bytes.wrap(array, 0, length);
     }

@@ -6,7 +6,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.BooleanSupplier;
 
-/** First handler of a listening channel. It closes new connections, before anything is made for them, while the process cannot take more. */
+/**
+ * First handler of a listening channel. It closes new connections, before anything is made for them, while the process
+ * cannot take more.
+ */
 public final class Admission extends ChannelInboundHandlerAdapter {
     private final BooleanSupplier open;
 

@@ -10,7 +10,9 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
-/** The reason why a request is refused before it is served. The message is the body of the answer, as in Go's server. */
+/**
+ * The reason why a request is refused before it is served. The message is the body of the answer, as in Go's server.
+ */
 public final class BadRequest extends Exception {
     private static final long serialVersionUID = 1;
 

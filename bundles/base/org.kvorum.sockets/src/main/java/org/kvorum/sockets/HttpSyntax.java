@@ -36,7 +36,9 @@ public final class HttpSyntax {
         return true;
     }
 
-    /** Returns the number that the text consists of; -1 if it is empty, has a sign or other characters, or does not fit. */
+    /**
+     * Returns the number that the text consists of; -1 if it is empty, has a sign or other characters, or does not fit.
+     */
     public static long length(String text, int radix) {
         long value = text.isEmpty() ? -1 : 0;
         for (int i = 0; i < text.length(); i++) {

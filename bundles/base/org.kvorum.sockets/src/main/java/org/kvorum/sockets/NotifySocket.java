@@ -15,9 +15,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** Sends state messages to a service manager such as systemd: datagrams to a Unix socket, which the JDK does not support. */
+/**
+ * Sends state messages to a service manager such as systemd: datagrams to a Unix socket, which the JDK does not
+ * support.
+ */
 public final class NotifySocket {
-    /** A long timeout: systemd kills a service that does not report its start, and loading Netty takes long on a busy machine. */
+    /**
+     * A long timeout: systemd kills a service that does not report its start, and loading Netty takes long on a busy
+     * machine.
+     */
     private static final long PATIENCE_MILLIS = 10_000;
 
     private NotifySocket() {}

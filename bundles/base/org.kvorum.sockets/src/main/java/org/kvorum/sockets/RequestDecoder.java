@@ -25,18 +25,23 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the requests of one HTTP/1.1 connection (RFC 9112), and accepts those that Go's server accepts. It looks at each byte a fixed number of times. Netty's
- * decoder does not: it copies a folded header for each of its lines, and searches an incomplete line from its start after each read.
+ * Decodes the requests of one HTTP/1.1 connection (RFC 9112), and accepts those that Go's server accepts. It looks at
+ * each byte a fixed number of times. Netty's decoder does not: it copies a folded header for each of its lines, and
+ * searches an incomplete line from its start after each read.
  *
- * <p>Passes on an {@link HttpRequest}, then any number of {@link HttpContent}, the last of which is a {@link LastHttpContent}. A request has at most one of the headers
- * {@code Content-Length} and {@code Transfer-Encoding}, and it is valid. A {@link BadRequest} may take the place of any part, and is the last message. If a receiver
- * removes this handler, the next one gets the remaining bytes.
+ * <p>Passes on an {@link HttpRequest}, then any number of {@link HttpContent}, the last of which is a
+ * {@link LastHttpContent}. A request has at most one of the headers {@code Content-Length} and
+ * {@code Transfer-Encoding}, and it is valid. A {@link BadRequest} may take the place of any part, and is the last
+ * message. If a receiver removes this handler, the next one gets the remaining bytes.
  */
 public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     /** Go's server allows this much beyond its limit for a head. */
     private static final int SPARE_BYTES = 4096;
 
-    /** A field takes far more memory than the three bytes that it needs on the wire. So a head may have one field for this many bytes of its limit. */
+    /**
+     * A field takes far more memory than the three bytes that it needs on the wire. So a head may have one field for
+     * this many bytes of its limit.
+     */
     private static final int BYTES_PER_FIELD = 256;
 
     /** The objects of a field in the heap, approximately. */

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file of a Unix domain socket that a server listens at. A process that is killed leaves it behind, and then no other can listen there. */
+/**
+ * The file of a Unix domain socket that a server listens at. A process that is killed leaves it behind, and then no
+ * other can listen there.
+ */
 public final class SocketFile {
     private static final Logger LOG = LoggerFactory.getLogger(SocketFile.class);
 
@@ -44,7 +47,10 @@ public final class SocketFile {
         Files.deleteIfExists(file);
     }
 
-    /** Deletes the file after the listener was closed. A failure is only logged, because the next start deletes the file. */
+    /**
+     * Deletes the file after the listener was closed. A failure is only logged, because the next start deletes the
+     * file.
+     */
     public static void delete(Path file) {
         try {
             Files.deleteIfExists(file);

@@ -8,7 +8,10 @@ import io.netty.channel.ServerChannel;
 import java.net.SocketAddress;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** One of Netty's implementations of sockets. Event loops and channels of different implementations do not work together. */
+/**
+ * One of Netty's implementations of sockets. Event loops and channels of different implementations do not work
+ * together.
+ */
 @ProviderType
 public interface Sockets {
     /** Returns the sockets of epoll where it is available, else those of NIO. */

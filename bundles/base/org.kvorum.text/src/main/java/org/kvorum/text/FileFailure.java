@@ -7,7 +7,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Explains why a file could not be used. Java's exceptions often contain only the name of the file, and the reason is the name of their class. */
+/**
+ * Explains why a file could not be used. Java's exceptions often contain only the name of the file, and the reason is
+ * the name of their class.
+ */
 public final class FileFailure {
     private FileFailure() {}
 

@@ -20,13 +20,17 @@ public final class GoDuration {
             "m", 60_000_000_000L,
             "h", 3_600_000_000_000L);
 
-    /** Digits before the point, digits after it, unit. Any of them may be empty, so a part is found at every place of a text. */
+    /**
+     * Digits before the point, digits after it, unit. Any of them may be empty, so a part is found at every place of a
+     * text.
+     */
     private static final Pattern PART = Pattern.compile("([0-9]*)\\.?([0-9]*)([^0-9.]*)");
 
     private GoDuration() {}
 
     /**
-     * Reads a duration as Go's {@code time.ParseDuration} does: an optional sign, then decimal numbers, each with its unit. Only {@code 0} may stand without one.
+     * Reads a duration as Go's {@code time.ParseDuration} does: an optional sign, then decimal numbers, each with its
+     * unit. Only {@code 0} may stand without one.
      *
      * @return a duration whose nanoseconds fit into a {@code long}
      * @throws IllegalArgumentException if Go does not accept the text; the message is the one of Go
@@ -72,7 +76,10 @@ public final class GoDuration {
         return nanos;
     }
 
-    /** Calculates in floating point and drops surplus digits, because Go does: {@code 0.3333333333333333333h} is 20 minutes, to the nanosecond. */
+    /**
+     * Calculates in floating point and drops surplus digits, because Go does: {@code 0.3333333333333333333h} is 20
+     * minutes, to the nanosecond.
+     */
     private static long fraction(String digits, long unit) {
         long value = 0;
         double scale = 1;
@@ -114,8 +121,8 @@ public final class GoDuration {
     }
 
     /**
-     * Writes a number with a point before its last digits, without trailing zeros. BigDecimal could do this, but its initialization computes large tables, which
-     * would be a twentieth of the work until a member is ready.
+     * Writes a number with a point before its last digits, without trailing zeros. BigDecimal could do this, but its
+     * initialization computes large tables, which would be a twentieth of the work until a member is ready.
      */
     private static String decimal(long value, int scale) {
         var text = new StringBuilder().append(value);

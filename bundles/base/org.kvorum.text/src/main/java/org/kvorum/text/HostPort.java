@@ -2,7 +2,8 @@
 package org.kvorum.text;
 
 /**
- * A host and a port. This class and {@link Url} are the only parsers of addresses. They follow Go, so a host may contain an underscore.
+ * A host and a port. This class and {@link Url} are the only parsers of addresses. They follow Go, so a host may
+ * contain an underscore.
  *
  * @param host a name, or an address without brackets; may be empty
  * @param port from 0 to 65535
@@ -28,7 +29,10 @@ public record HostPort(String host, int port) {
         return new HostPort(hostOf(address), Integer.parseInt(digits));
     }
 
-    /** Returns whether a host is followed by a colon, as Go's {@code net.SplitHostPort} demands. The port may be any text. */
+    /**
+     * Returns whether a host is followed by a colon, as Go's {@code net.SplitHostPort} demands. The port may be any
+     * text.
+     */
     public static boolean hasPort(String address) {
         int colon = address.lastIndexOf(':');
         return address.startsWith("[")

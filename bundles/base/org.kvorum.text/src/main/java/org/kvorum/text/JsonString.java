@@ -15,8 +15,8 @@ public final class JsonString {
     }
 
     /**
-     * Returns the text in quotes as Go's {@code encoding/json} writes it: characters that could end a script element of HTML or a line of JavaScript are escaped
-     * too. The answers of etcd's peer port and the output of etcdctl look so.
+     * Returns the text in quotes as Go's {@code encoding/json} writes it: characters that could end a script element of
+     * HTML or a line of JavaScript are escaped too. The answers of etcd's peer port and the output of etcdctl look so.
      */
     public static String quoteForHtml(String text) {
         return quote(text, ESCAPED_FOR_HTML);

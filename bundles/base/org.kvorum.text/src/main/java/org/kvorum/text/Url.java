@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * A URL, parsed by the rules of Go's {@code net/url}, with its error texts. {@code java.net.URI} is not used, because it finds no host in {@code
- * http://kv_1:2380}.
+ * A URL, parsed by the rules of Go's {@code net/url}, with its error texts. {@code java.net.URI} is not used, because
+ * it finds no host in {@code http://kv_1:2380}.
  *
  * @param text as it was given, but with the scheme in lower case
  * @param scheme in lower case; empty if there is none
@@ -35,7 +35,8 @@ public record Url(String text, String scheme, String authority, String path) {
     }
 
     /**
-     * Parses the URL of a member, in a flag or in a request. Spaces around it are ignored. As in etcd, the host and the port may still be empty.
+     * Parses the URL of a member, in a flag or in a request. Spaces around it are ignored. As in etcd, the host and the
+     * port may still be empty.
      *
      * @throws IllegalArgumentException if etcd refuses it
      */

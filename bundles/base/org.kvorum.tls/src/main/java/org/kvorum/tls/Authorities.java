@@ -22,7 +22,10 @@ import javax.net.ssl.X509TrustManager;
 /** Certificates that may have issued others. */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class Authorities {
-    /** The places where distributions of Linux keep their authorities. The first file that exists counts, and all folders. */
+    /**
+     * The places where distributions of Linux keep their authorities. The first file that exists counts, and all
+     * folders.
+     */
     private static final String SYSTEM_FILES = "/etc/ssl/certs/ca-certificates.crt:/etc/pki/tls/certs/ca-bundle.crt"
             + ":/etc/ssl/ca-bundle.pem:/etc/pki/tls/cacert.pem:/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"
             + ":/etc/ssl/cert.pem";

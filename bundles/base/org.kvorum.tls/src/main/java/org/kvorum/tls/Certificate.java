@@ -23,8 +23,8 @@ import org.bouncycastle.asn1.ASN1UTCTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate as Go reads it. The JDK refuses some that Go accepts, such as those without a subject, and accepts some that Go refuses, such as those with
- * a negative serial number.
+ * A certificate as Go reads it. The JDK refuses some that Go accepts, such as those without a subject, and accepts some
+ * that Go refuses, such as those with a negative serial number.
  *
  * @param encoded the whole certificate
  * @param version 1, 2 or 3

@@ -5,7 +5,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Decides about a certificate of the other side, after its chain has been verified. Called on threads for handshakes, so it may block. */
+/**
+ * Decides about a certificate of the other side, after its chain has been verified. Called on threads for handshakes,
+ * so it may block.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface CertificateCheck {

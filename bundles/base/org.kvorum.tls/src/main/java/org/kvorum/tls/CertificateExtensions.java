@@ -15,7 +15,10 @@ import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.jspecify.annotations.Nullable;
 
-/** The extensions of a certificate that Go knows. Each must be well-formed, also if it is not critical. Only the constructor changes the fields. */
+/**
+ * The extensions of a certificate that Go knows. Each must be well-formed, also if it is not critical. Only the
+ * constructor changes the fields.
+ */
 final class CertificateExtensions {
     /** A limit that is not set. */
     static final int UNLIMITED = Integer.MAX_VALUE;
@@ -167,7 +170,10 @@ final class CertificateExtensions {
         return purposes.isEmpty() || purposes.contains(oid) || purposes.contains(ANY_PURPOSE);
     }
 
-    /** Returns whether the key identifiers suggest that a certificate has issued this one. They only decide which one is tried first. */
+    /**
+     * Returns whether the key identifiers suggest that a certificate has issued this one. They only decide which one is
+     * tried first.
+     */
     boolean pointsTo(CertificateExtensions issuer) {
         return Arrays.equals(issuerKeyId, issuer.keyId);
     }

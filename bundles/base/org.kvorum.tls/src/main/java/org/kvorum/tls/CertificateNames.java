@@ -11,7 +11,10 @@ import javax.net.ssl.SSLSession;
 public final class CertificateNames {
     private CertificateNames() {}
 
-    /** Returns the common name in the verified certificate of the other side, if it has sent a certificate with a common name. */
+    /**
+     * Returns the common name in the verified certificate of the other side, if it has sent a certificate with a common
+     * name.
+     */
     public static Optional<String> commonName(SSLSession session) {
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate first

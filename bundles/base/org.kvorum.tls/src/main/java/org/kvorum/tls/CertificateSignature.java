@@ -16,7 +16,10 @@ import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.jspecify.annotations.Nullable;
 
-/** The signature of a certificate. The algorithms are those that Go accepts: none with SHA-1, SHA-224, SHA-3, MD5, DSA or Ed448. */
+/**
+ * The signature of a certificate. The algorithms are those that Go accepts: none with SHA-1, SHA-224, SHA-3, MD5, DSA
+ * or Ed448.
+ */
 final class CertificateSignature {
     private static final String PSS = "RSASSA-PSS";
     private static final String ED25519 = "Ed25519";

@@ -10,8 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a valid chain from a certificate to a trusted one, by the rules of Go. Unlike in the JDK, the validity, the purposes and the constraints of the
- * trusted certificate count too, and the key usage of the first certificate does not. One object serves one search.
+ * Looks for a valid chain from a certificate to a trusted one, by the rules of Go. Unlike in the JDK, the validity, the
+ * purposes and the constraints of the trusted certificate count too, and the key usage of the first certificate does
+ * not. One object serves one search.
  */
 final class ChainSearch {
     static final String SERVER = "1.3.6.1.5.5.7.3.1";

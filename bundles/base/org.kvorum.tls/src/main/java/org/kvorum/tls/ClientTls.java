@@ -61,8 +61,9 @@ public final class ClientTls implements AutoCloseable {
     }
 
     /**
-     * Returns a handler for a new connection. It must be in front of all handlers for decrypted data, and may be added before the connection is open. It keeps
-     * what they write until the handshake begins, and then leaves Netty's {@code SslHandler} in its place.
+     * Returns a handler for a new connection. It must be in front of all handlers for decrypted data, and may be added
+     * before the connection is open. It keeps what they write until the handshake begins, and then leaves Netty's
+     * {@code SslHandler} in its place.
      *
      * @param host the host that the client connects to
      */
@@ -70,7 +71,10 @@ public final class ClientTls implements AutoCloseable {
         return new ClientStart(this, options.serverName().isEmpty() ? host : options.serverName(), port);
     }
 
-    /** Returns the context for libraries that make their own handlers, such as gRPC. Reads changed files, so event loops must not call this. */
+    /**
+     * Returns the context for libraries that make their own handlers, such as gRPC. Reads changed files, so event loops
+     * must not call this.
+     */
     public SslContext context() {
         return files.current().context();
     }

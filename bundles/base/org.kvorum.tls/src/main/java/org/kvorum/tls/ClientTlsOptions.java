@@ -7,7 +7,8 @@ import java.util.List;
  * How a client uses TLS.
  *
  * @param files the files to verify servers with, and optionally a certificate of the client with its key
- * @param serverName the name for which the server's certificate must be valid; empty for the host that the client connects to
+ * @param serverName the name for which the server's certificate must be valid; empty for the host that the client
+ *     connects to
  * @param acceptsAll whether to accept every certificate, which protects against eavesdroppers only
  * @param check checks the certificates of servers further
  * @param protocols the versions and cipher suites

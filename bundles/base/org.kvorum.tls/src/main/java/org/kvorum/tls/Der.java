@@ -17,7 +17,10 @@ import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1TaggedObject;
 
-/** Access to ASN.1 values that Bouncy Castle has parsed. A value of another form causes an unchecked exception, which {@link #read} reports. */
+/**
+ * Access to ASN.1 values that Bouncy Castle has parsed. A value of another form causes an unchecked exception, which
+ * {@link #read} reports.
+ */
 final class Der {
     private Der() {}
 
@@ -42,7 +45,10 @@ final class Der {
         }
     }
 
-    /** Parses the first value. Its lengths must have the shortest form, so that its parts can be encoded again to the same bytes. */
+    /**
+     * Parses the first value. Its lengths must have the shortest form, so that its parts can be encoded again to the
+     * same bytes.
+     */
     static ASN1Primitive first(byte[] bytes) throws IOException {
         try (var in = new ASN1InputStream(bytes)) {
             var value = in.readObject();

@@ -16,7 +16,8 @@ import org.bouncycastle.asn1.ASN1T61String;
 import org.bouncycastle.asn1.ASN1UTF8String;
 
 /**
- * The name of a subject or an issuer. Two names are the same only if their bytes are, whereas the JDK ignores case, blanks and the type of string.
+ * The name of a subject or an issuer. Two names are the same only if their bytes are, whereas the JDK ignores case,
+ * blanks and the type of string.
  *
  * @param commonName the last common name, or an empty text
  */

@@ -14,11 +14,17 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A value that is made from files, and made again after one of them has changed. Reads files, so event loops must not call it. */
+/**
+ * A value that is made from files, and made again after one of them has changed. Reads files, so event loops must not
+ * call it.
+ */
 public final class FileBacked<T> {
     private static final Logger LOG = LoggerFactory.getLogger(FileBacked.class);
 
-    /** A file can change twice within the resolution of its time stamp. So a file that has just changed is read again until its time stamp is this old. */
+    /**
+     * A file can change twice within the resolution of its time stamp. So a file that has just changed is read again
+     * until its time stamp is this old.
+     */
     private static final Duration SETTLED = Duration.ofSeconds(2);
 
     private final List<String> names;

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The contents of some files at the time when they were read. Two of these objects are equal if no file has changed in between.
+ * The contents of some files at the time when they were read. Two of these objects are equal if no file has changed in
+ * between.
  *
  * @param bytes the contents of the files that could be read
  * @param problems the reasons why the others could not be read

@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Waits for the first bytes of a client, and then gets a handler for its handshake. So a connection without data needs hardly any memory or time. */
+/**
+ * Waits for the first bytes of a client, and then gets a handler for its handshake. So a connection without data needs
+ * hardly any memory or time.
+ */
 final class FirstBytes extends ByteToMessageDecoder {
     /** The first byte of each handshake. */
     private static final int HANDSHAKE = 22;

@@ -37,7 +37,10 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 
-/** Converts keys to those of the JDK. It knows the same kinds as Go: RSA, ECDSA with the named curves of NIST, and Ed25519. */
+/**
+ * Converts keys to those of the JDK. It knows the same kinds as Go: RSA, ECDSA with the named curves of NIST, and
+ * Ed25519.
+ */
 final class Keys {
     private static final String RSA = "1.2.840.113549.1.1.1";
     private static final String EC = "1.2.840.10045.2.1";
@@ -56,7 +59,10 @@ final class Keys {
     /** A private key, and the computation of its public key, which TLS does not need. */
     record Secret(PrivateKey key, Der.Reader<PublicKey> publicKey) {}
 
-    /** Converts the key of a certificate. Returns {@code null} for another kind, which is an error only if the key is needed. */
+    /**
+     * Converts the key of a certificate. Returns {@code null} for another kind, which is an error only if the key is
+     * needed.
+     */
     static @Nullable PublicKey publicKey(ASN1Encodable encoded) throws IOException, GeneralSecurityException {
         var info = SubjectPublicKeyInfo.getInstance(encoded);
         var parameters = info.getAlgorithm().getParameters();

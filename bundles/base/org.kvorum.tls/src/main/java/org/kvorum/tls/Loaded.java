@@ -20,10 +20,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate and the context for new connections. They are replaced after a change of the files. A context remembers sessions, so a session that was verified with old files cannot be resumed with new ones.
+ * The certificate and the context for new connections. They are replaced after a change of the files. A context
+ * remembers sessions, so a session that was verified with old files cannot be resumed with new ones.
  *
  * @param context makes the handlers of connections
- * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves all
+ * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves
+ *     all
  * @param end when the certificate of a server ends
  */
 record Loaded(SslContext context, @Nullable SslContext second, Instant end) {

@@ -10,10 +10,11 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the one certificate of this side. The key managers of the runtime need a key store, which encrypts the key with thousands of hash operations. That takes a third of a second in a
- * process that has just started.
+ * Provides the one certificate of this side. The key managers of the runtime need a key store, which encrypts the key
+ * with thousands of hash operations. That takes a third of a second in a process that has just started.
  *
- * <p>Like etcd, it ignores which authorities the other side accepts. So the other side reports an unknown authority, and not a missing certificate.
+ * <p>Like etcd, it ignores which authorities the other side accepts. So the other side reports an unknown authority,
+ * and not a missing certificate.
  */
 final class OneKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "key";
@@ -24,7 +25,10 @@ final class OneKey extends X509ExtendedKeyManager {
         this.identity = identity;
     }
 
-    /** Returns the alias if the algorithm is that of the key; it may be followed by that of the issuer, as in {@code EC_RSA}. */
+    /**
+     * Returns the alias if the algorithm is that of the key; it may be followed by that of the issuer, as in
+     * {@code EC_RSA}.
+     */
     private @Nullable String alias(String... types) {
         for (var type : types) {
             int end = type.indexOf('_');

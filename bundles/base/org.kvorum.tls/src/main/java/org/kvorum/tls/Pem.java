@@ -18,8 +18,8 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemReader;
 
 /**
- * Reads PEM files, and accepts the same ones as etcd. Text around the blocks and malformed blocks are ignored. All methods report bad input by a {@link
- * GeneralSecurityException}, and need time in proportion to its length.
+ * Reads PEM files, and accepts the same ones as etcd. Text around the blocks and malformed blocks are ignored. All
+ * methods report bad input by a {@link GeneralSecurityException}, and need time in proportion to its length.
  */
 public final class Pem {
     private static final String BEGIN = "-----BEGIN ";
@@ -29,7 +29,10 @@ public final class Pem {
 
     private Pem() {}
 
-    /** Reads a certificate and those that follow it. Blocks of another kind are ignored, so that one file can also contain the key. */
+    /**
+     * Reads a certificate and those that follow it. Blocks of another kind are ignored, so that one file can also
+     * contain the key.
+     */
     public static List<X509Certificate> certificates(byte[] pem) throws GeneralSecurityException {
         var found = new ArrayList<X509Certificate>();
         for (var block : blocks(pem)) {
@@ -75,7 +78,10 @@ public final class Pem {
         return key;
     }
 
-    /** Reads the first private key: RSA, ECDSA or Ed25519, as PKCS #8, PKCS #1 or SEC 1, without a password. The content shows the format, not the label. */
+    /**
+     * Reads the first private key: RSA, ECDSA or Ed25519, as PKCS #8, PKCS #1 or SEC 1, without a password. The content
+     * shows the format, not the label.
+     */
     public static PrivateKey key(byte[] pem) throws GeneralSecurityException {
         return secret(pem).key();
     }
@@ -99,7 +105,10 @@ public final class Pem {
         throw new InvalidKeySpecException("tls: failed to find any PEM data in key input");
     }
 
-    /** Returns the blocks that Go finds. The library would also accept others, such as those with text after a boundary or without padding. */
+    /**
+     * Returns the blocks that Go finds. The library would also accept others, such as those with text after a boundary
+     * or without padding.
+     */
     static List<PemObject> blocks(byte[] pem) throws CertificateException {
         var lines = List.of(new String(pem, StandardCharsets.ISO_8859_1).split("\n", -1));
         var wellFormed = new StringBuilder();

@@ -11,7 +11,10 @@ import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the providers of TLS a certificate that the JDK may be unable to parse. They need its bytes, its key and its names; it has no access to extensions. */
+/**
+ * Gives the providers of TLS a certificate that the JDK may be unable to parse. They need its bytes, its key and its
+ * names; it has no access to extensions.
+ */
 @SuppressWarnings("serial") // the superclass serializes the encoded form
 final class PlainCertificate extends X509Certificate {
     private final byte[] encoded;

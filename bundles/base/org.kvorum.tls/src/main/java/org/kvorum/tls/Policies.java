@@ -12,7 +12,10 @@ import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1TaggedObject;
 
-/** The certificate policies of one certificate, and their rules for a chain (RFC 5280, section 6.1). Any policy is enough, if an authority requires one. */
+/**
+ * The certificate policies of one certificate, and their rules for a chain (RFC 5280, section 6.1). Any policy is
+ * enough, if an authority requires one.
+ */
 final class Policies {
     private static final String ANY = "2.5.29.32.0";
 
@@ -58,8 +61,9 @@ final class Policies {
     }
 
     /**
-     * Returns whether a chain keeps its policies. Those of the trusted certificate, which is the last one, do not count. The tree of the RFC is reduced to the
-     * policies that its lowest level expects, because it only matters whether there are any.
+     * Returns whether a chain keeps its policies. Those of the trusted certificate, which is the last one, do not
+     * count. The tree of the RFC is reduced to the policies that its lowest level expects, because it only matters
+     * whether there are any.
      */
     static boolean allow(List<Certificate> chain) {
         Set<String> expected = Set.of(ANY);

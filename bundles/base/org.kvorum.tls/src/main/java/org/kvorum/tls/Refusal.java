@@ -22,7 +22,10 @@ final class Refusal extends CertificateException {
         UNKNOWN_CA(20),
         DECODE_ERROR(28);
 
-        /** The result of a verification ({@code X509_V_ERR}) for which BoringSSL sends this alert, or the most similar one. */
+        /**
+         * The result of a verification ({@code X509_V_ERR}) for which BoringSSL sends this alert, or the most similar
+         * one.
+         */
         private final int verdict;
 
         Alert(int verdict) {
@@ -45,8 +48,9 @@ final class Refusal extends CertificateException {
     }
 
     /**
-     * Makes the engine send the alert, and returns the exception that the trust manager must throw. The JDK has no interface for that and would always send
-     * {@code certificate_unknown}. So this calls its internals, if the package {@code sun.security.ssl} is open, as it is in the distribution.
+     * Makes the engine send the alert, and returns the exception that the trust manager must throw. The JDK has no
+     * interface for that and would always send {@code certificate_unknown}. So this calls its internals, if the package
+     * {@code sun.security.ssl} is open, as it is in the distribution.
      */
     CertificateException announce(SSLEngine engine) {
         if (engine instanceof ReferenceCountedOpenSslEngine) {

@@ -42,7 +42,9 @@ import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes certificates for servers that were not given any. They encrypt, but prove nothing: clients cannot verify them. */
+/**
+ * Makes certificates for servers that were not given any. They encrypt, but prove nothing: clients cannot verify them.
+ */
 public final class SelfSigned {
     private static final Logger LOG = LoggerFactory.getLogger(SelfSigned.class);
     private static final long DAYS_PER_YEAR = 365;

@@ -47,8 +47,9 @@ public final class ServerTls implements AutoCloseable {
     }
 
     /**
-     * Returns a handler for a new connection. It must be in front of all handlers for decrypted data. It accepts the handshake, and then leaves Netty's {@code
-     * SslHandler} in its place. A failed handshake closes the connection and writes a line to the log.
+     * Returns a handler for a new connection. It must be in front of all handlers for decrypted data. It accepts the
+     * handshake, and then leaves Netty's {@code SslHandler} in its place. A failed handshake closes the connection and
+     * writes a line to the log.
      *
      * @param plainToo whether to accept connections without TLS as well
      */
@@ -57,8 +58,9 @@ public final class ServerTls implements AutoCloseable {
     }
 
     /**
-     * Returns how long the certificate is valid from now on; negative after its end. Also looks for changed files without blocking; they count from the next call
-     * on. So the value and the warnings do not depend on new connections, which members open very rarely.
+     * Returns how long the certificate is valid from now on; negative after its end. Also looks for changed files
+     * without blocking; they count from the next call on. So the value and the warnings do not depend on new
+     * connections, which members open very rarely.
      */
     public Duration remaining() {
         try {

@@ -39,7 +39,10 @@ final class SystemNames {
         }
     }
 
-    /** Returns all names of an address. The JDK knows only one, and only if it leads back to the address; later sources are asked only if they are needed. */
+    /**
+     * Returns all names of an address. The JDK knows only one, and only if it leads back to the address; later sources
+     * are asked only if they are needed.
+     */
     static Stream<String> namesOf(InetAddress address) {
         return Stream.<Supplier<List<String>>>of(
                         () -> Stream.of(address.getCanonicalHostName())

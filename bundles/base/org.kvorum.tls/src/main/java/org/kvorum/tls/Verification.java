@@ -17,7 +17,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Verifies the certificates of the other side: by the rules of Go, then against the revocation lists, and then by the configured check. The JDK's rules do not apply. */
+/**
+ * Verifies the certificates of the other side: by the rules of Go, then against the revocation lists, and then by the
+ * configured check. The JDK's rules do not apply.
+ */
 sealed class Verification extends X509ExtendedTrustManager {
     /** The authorities of the configured file, if there is one. */
     private final @Nullable Authorities configured;
@@ -166,8 +169,9 @@ sealed class Verification extends X509ExtendedTrustManager {
     }
 
     /**
-     * Also verifies resumed sessions: those of TLS 1.2, and all of BoringSSL, which resumes them although they are invalidated. That runs on the event loop. The
-     * checks of the client port do not block, and members do not resume sessions. Netty allows this interface only without sockets, which clients use.
+     * Also verifies resumed sessions: those of TLS 1.2, and all of BoringSSL, which resumes them although they are
+     * invalidated. That runs on the event loop. The checks of the client port do not block, and members do not resume
+     * sessions. Netty allows this interface only without sockets, which clients use.
      */
     static final class OfClients extends Verification implements ResumableX509ExtendedTrustManager {
         OfClients(ServerTlsOptions options, FileContents contents, InstantSource clock)

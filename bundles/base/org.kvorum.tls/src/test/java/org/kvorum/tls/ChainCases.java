@@ -392,7 +392,10 @@ final class ChainCases {
                                 sequence(sequence(Draft.oid("1.3.6.1.5.5.7.2.1"), new DERIA5String("a")))))));
     }
 
-    /** Adds a chain whose letters stand for the leaf, the middle and the upper authority, the root, an expired middle one, a stranger, and a malformed one. */
+    /**
+     * Adds a chain whose letters stand for the leaf, the middle and the upper authority, the root, an expired middle
+     * one, a stranger, and a malformed one.
+     */
     private void shape(String sent, String trusted) {
         arranged("sent " + sent + ", trusted " + trusted, root -> {
             var upper = root.authority("upper").subject(Draft.name(Draft.CN, new DERUTF8String("upper " + all.size())));

@@ -35,7 +35,10 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.operator.DefaultSignatureAlgorithmIdentifierFinder;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a certificate, which may break any rule. Unless it is changed, it is valid for clients and servers on this machine. */
+/**
+ * The content of a certificate, which may break any rule. Unless it is changed, it is valid for clients and servers on
+ * this machine.
+ */
 final class Draft {
     static final String KEY_ID = "2.5.29.14";
     static final String USAGE = "2.5.29.15";
@@ -124,7 +127,10 @@ final class Draft {
                 .toArray(ASN1Encodable[]::new));
     }
 
-    /** Converts {@code dns:}, {@code email:}, {@code uri:}, {@code ip:}, {@code hex:} for the bytes of an address, or {@code dir:}. */
+    /**
+     * Converts {@code dns:}, {@code email:}, {@code uri:}, {@code ip:}, {@code hex:} for the bytes of an address, or
+     * {@code dir:}.
+     */
     static ASN1Encodable generalName(String text) {
         var value = text.substring(text.indexOf(':') + 1);
         var bytes = new DEROctetString(value.getBytes(StandardCharsets.UTF_8));

@@ -20,7 +20,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** The verdicts of real etcd. It reads its own certificate again for each handshake, so a few processes serve all cases. */
+/**
+ * The verdicts of real etcd. It reads its own certificate again for each handshake, so a few processes serve all cases.
+ */
 final class EtcdVerdicts extends Verdicts {
     /** Each one is dialed several times a second, so the next connection is always there. */
     private static final int ABSENT_PEERS = 12;

@@ -18,7 +18,10 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** The other side of a handshake. It presents any bytes as its certificates, accepts everything, and reports what happens to it. */
+/**
+ * The other side of a handshake. It presents any bytes as its certificates, accepts everything, and reports what
+ * happens to it.
+ */
 final class Probe {
     static final String ACCEPTED = "ok";
 
@@ -87,7 +90,10 @@ final class Probe {
         }
     }
 
-    /** A socket that ignores failed writes, so that its user goes on to read the alert that the other side has sent before closing. */
+    /**
+     * A socket that ignores failed writes, so that its user goes on to read the alert that the other side has sent
+     * before closing.
+     */
     static final class Listening extends Socket {
         @Override
         public OutputStream getOutputStream() throws IOException {

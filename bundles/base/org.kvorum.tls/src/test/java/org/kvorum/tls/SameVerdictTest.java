@@ -17,13 +17,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Certificates, keys and files get the same verdict as from etcd. Its verdicts are kept in {@code etcd-verdicts.txt}; after a change of the cases, run {@link
- * #theTableIsTrue} with {@code -Dkvorum.rewrite=true}.
+ * Certificates, keys and files get the same verdict as from etcd. Its verdicts are kept in {@code etcd-verdicts.txt};
+ * after a change of the cases, run {@link #theTableIsTrue} with {@code -Dkvorum.rewrite=true}.
  */
 final class SameVerdictTest {
     private static final Path TABLE = Path.of("src/test/resources/etcd-verdicts.txt");
 
-    /** Both providers drop bytes after a certificate before the verification sees it. Programs of Go and of this project refuse to send them. */
+    /**
+     * Both providers drop bytes after a certificate before the verification sees it. Programs of Go and of this project
+     * refuse to send them.
+     */
     private static final String INVISIBLE = "leaf: data after it | ";
 
     @TempDir
@@ -62,7 +65,10 @@ final class SameVerdictTest {
                 .toList();
     }
 
-    /** etcd checks the address of a peer after the handshake, without an alert. For a certificate that cannot be parsed, each provider has its own alert. */
+    /**
+     * etcd checks the address of a peer after the handshake, without an alert. For a certificate that cannot be parsed,
+     * each provider has its own alert.
+     */
     private static boolean isSame(String etcd, String own) {
         return etcd.equals(own)
                 || (!own.equals(Probe.ACCEPTED)

@@ -18,7 +18,10 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Presents all cases to one implementation, and collects a table of its verdicts: {@code ok}, or the alert with which it refuses. */
+/**
+ * Presents all cases to one implementation, and collects a table of its verdicts: {@code ok}, or the alert with which
+ * it refuses.
+ */
 abstract class Verdicts implements AutoCloseable {
     static final String ALLOWED_HOST = "a.b.test";
     static final String REFUSED = "refused";

@@ -9,12 +9,14 @@ import org.kvorum.bytes.WireWriter;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A change of users and roles, or a login. Clients and log entries use the same messages, except that passwords are replicated only as hashes, and logins as {@link
- * Authenticate}.
+ * A change of users and roles, or a login. Clients and log entries use the same messages, except that passwords are
+ * replicated only as hashes, and logins as {@link Authenticate}.
  */
 @ProviderType
 public sealed interface AuthCommand extends Command {
-    /** The maximum length of the name of a user or role. Names are keys in etcd's database, which refuses longer ones. */
+    /**
+     * The maximum length of the name of a user or role. Names are keys in etcd's database, which refuses longer ones.
+     */
     int NAME_BYTES_MAX = 32_768;
 
     /** Returns whether it adds a user or a role whose name is too long. An etcd ends when it applies such a command. */
@@ -52,7 +54,8 @@ public sealed interface AuthCommand extends Command {
     }
 
     /**
-     * Registers a login on all members ({@code InternalAuthenticateRequest}). The proposing member has checked the password.
+     * Registers a login on all members ({@code InternalAuthenticateRequest}). The proposing member has checked the
+     * password.
      *
      * @param name the user
      * @param seed the random part of the new token; empty if the tokens are not registered
@@ -206,7 +209,10 @@ public sealed interface AuthCommand extends Command {
         }
     }
 
-    /** Reads the message with this field number in {@code InternalRaftRequest}; {@code null} for numbers that stand for no change. */
+    /**
+     * Reads the message with this field number in {@code InternalRaftRequest}; {@code null} for numbers that stand for
+     * no change.
+     */
     static @Nullable AuthCommand decode(int field, Bytes message) {
         return switch (field) {
             case 1000, 1011 -> {

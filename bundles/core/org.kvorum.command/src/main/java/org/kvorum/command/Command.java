@@ -6,7 +6,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A request that can be replicated in a log entry. Its kind is identified by its field number in etcd's {@code InternalRaftRequest}. */
+/**
+ * A request that can be replicated in a log entry. Its kind is identified by its field number in etcd's
+ * {@code InternalRaftRequest}.
+ */
 @ProviderType
 public sealed interface Command
         permits RangeRequest,
@@ -28,7 +31,10 @@ public sealed interface Command
     /** Returns the number of the field that holds this kind in {@code InternalRaftRequest}. */
     int field();
 
-    /** Returns every use of keys that the request can make, whichever branch it takes. There is no default, so that no kind of request can leave this out. */
+    /**
+     * Returns every use of keys that the request can make, whichever branch it takes. There is no default, so that no
+     * kind of request can leave this out.
+     */
     List<Touch> touches();
 
     /** Writes the fields of the request, in ascending order. */

@@ -14,7 +14,8 @@ import org.kvorum.bytes.WireWriter;
  * @param result how the stored value must compare with the given one: 0 equal, 1 greater, 2 less, 3 not equal
  * @param target the compared property: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease
  * @param key the key, or the first key
- * @param unionField which member of {@code target_union} was set (4 version, 5 create, 6 mod, 7 value, 8 lease); 0 for none
+ * @param unionField which member of {@code target_union} was set (4 version, 5 create, 6 mod, 7 value, 8 lease); 0 for
+ *     none
  * @param number the given number if that member is one
  * @param value the given value if that member is {@code value}
  * @param rangeEnd the end of the interval, see {@link KeyRange}

@@ -24,14 +24,20 @@ public record Envelope(long requestId, String username, long authRevision, Comma
     /** The tags of an envelope without a user and a trace, and the length of its header. */
     private static final int TAGS_BYTES = 6;
 
-    /** An additional field with the context of a trace. etcd ignores it. It is always the last one, so that {@link #trace} finds it without decoding the rest. */
+    /**
+     * An additional field with the context of a trace. etcd ignores it. It is always the last one, so that
+     * {@link #trace} finds it without decoding the rest.
+     */
     private static final int TRACE = 2000;
 
     private static final int TRACE_BYTES = 25;
     /** The tag and the length of the field. */
     private static final Bytes TRACE_BEGIN = Bytes.of((byte) 0x82, (byte) 0x7d, (byte) TRACE_BYTES);
 
-    /** The requests in the order in which etcd looks for them. If an envelope contains several, the first of this order counts. */
+    /**
+     * The requests in the order in which etcd looks for them. If an envelope contains several, the first of this order
+     * counts.
+     */
     private static final int[] PRECEDENCE = {
         2, 1300, 1301, 1302, 9900, 3, 4, 5, 6, 7, 8, 9, 11, 10, 1012, 1000, 1011, 1013, 1100, 1101, 1103, 1104, 1102,
         1105, 1200, 1203, 1202, 1204, 1201, 1106, 1107

@@ -4,8 +4,9 @@ package org.kvorum.command;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A coarse division of the keys, for statistics and for queues: keys whose paths begin with the same two names form a group. So {@code /registry/pods/a} belongs to
- * {@code /registry/pods/}, {@code conf/limit} to {@code conf/}, and a key without a slash to the group with the empty name.
+ * A coarse division of the keys, for statistics and for queues: keys whose paths begin with the same two names form a
+ * group. So {@code /registry/pods/a} belongs to {@code /registry/pods/}, {@code conf/limit} to {@code conf/}, and a key
+ * without a slash to the group with the empty name.
  */
 public final class KeyGroup {
     private static final int NAMES = 2;

@@ -7,7 +7,8 @@ import org.kvorum.bytes.Bytes;
  * An interval of keys in the form of etcd's requests.
  *
  * @param key the first key
- * @param rangeEnd empty for a single key, one zero byte for all keys from {@code key} on, otherwise the first key after the interval
+ * @param rangeEnd empty for a single key, one zero byte for all keys from {@code key} on, otherwise the first key after
+ *     the interval
  */
 public record KeyRange(Bytes key, Bytes rangeEnd) {
     private static final Bytes OPEN = Bytes.of((byte) 0);

@@ -9,7 +9,8 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A stored pair ({@code mvccpb.KeyValue}). The engine stores this encoding and {@code HashKV} hashes it, so every member must write the same bytes.
+ * A stored pair ({@code mvccpb.KeyValue}). The engine stores this encoding and {@code HashKV} hashes it, so every
+ * member must write the same bytes.
  *
  * @param key the key
  * @param createRevision the revision that created the key, after its last deletion if there was one

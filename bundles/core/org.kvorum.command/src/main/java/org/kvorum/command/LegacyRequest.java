@@ -11,8 +11,8 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A request to the store of etcd 2 ({@code etcdserverpb.Request}). Members of etcd 3.5 still use it to publish their attributes and the cluster version. Its
- * other fields have no meaning any more and are ignored.
+ * A request to the store of etcd 2 ({@code etcdserverpb.Request}). Members of etcd 3.5 still use it to publish their
+ * attributes and the cluster version. Its other fields have no meaning any more and are ignored.
  *
  * @param requestId identifies the waiting caller on the member that proposed the request
  * @param method the HTTP method, such as {@code PUT}

@@ -7,7 +7,8 @@ import org.kvorum.bytes.WireWriter;
 /**
  * An entry that changes nothing. etcd sends its reads of users and roles through the log.
  *
- * @param field the field number in {@code InternalRaftRequest}; 0 if the envelope contained no request that this version knows
+ * @param field the field number in {@code InternalRaftRequest}; 0 if the envelope contained no request that this
+ *     version knows
  */
 public record OtherCommand(int field) implements Command {
     @Override

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import org.kvorum.bytes.Bytes;
 
-/** Formats requests for logs: keys, names and sizes, never a value or a password. Long keys and transactions are shortened, which three dots show. */
+/**
+ * Formats requests for logs: keys, names and sizes, never a value or a password. Long keys and transactions are
+ * shortened, which three dots show.
+ */
 public final class RequestText {
     private static final int KEY_BYTES_MAX = 256;
 

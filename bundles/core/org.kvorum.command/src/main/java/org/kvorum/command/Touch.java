@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * One use of keys by a request. Permissions, limits, the audit log and the caches of proxies know nothing else about the keys of a request.
+ * One use of keys by a request. Permissions, limits, the audit log and the caches of proxies know nothing else about
+ * the keys of a request.
  *
  * @param kind the kind of use
  * @param keys the keys; without meaning if there is a lease

@@ -19,8 +19,9 @@ import org.kvorum.bytes.WireWriter;
  */
 public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<RequestOp> failure) implements Command {
     /**
-     * The maximum nesting of transactions. They are run recursively, so it limits the stack. It must not be less than what an etcd of the same cluster accepts, or
-     * members stop at the log entry: etcd allows one level more than its {@code --max-txn-ops}, which is 128 by default.
+     * The maximum nesting of transactions. They are run recursively, so it limits the stack. It must not be less than
+     * what an etcd of the same cluster accepts, or members stop at the log entry: etcd allows one level more than its
+     * {@code --max-txn-ops}, which is 128 by default.
      */
     public static final int DEPTH_MAX = 513;
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated requests and their codec: etcd's requests as immutable values, and the envelope that holds one of them in a log entry
- * ({@code InternalRaftRequest}). Used by all code that proposes, applies or answers requests, on any thread.
+ * The replicated requests and their codec: etcd's requests as immutable values, and the envelope that holds one of them
+ * in a log entry ({@code InternalRaftRequest}). Used by all code that proposes, applies or answers requests, on any
+ * thread.
  *
- * <p>Every {@code decode} shares the array that it reads, and throws {@link org.kvorum.bytes.WireFormatException} for malformed input. Unknown fields are
- * ignored; unknown enum numbers are kept.
+ * <p>Every {@code decode} shares the array that it reads, and throws {@link org.kvorum.bytes.WireFormatException} for
+ * malformed input. Unknown fields are ignored; unknown enum numbers are kept.
  */
 @Export
 @Version("1.1.0")

@@ -89,7 +89,9 @@ class EnvelopeTest {
         assertThatThrownBy(() -> TxnRequest.decode(nested(50_000).toBytes())).isInstanceOf(WireFormatException.class);
     }
 
-    /** etcd with --max-txn-ops=512 accepts them. The stack is half as large as that of a loop, which may also log them. */
+    /**
+     * etcd with --max-txn-ops=512 accepts them. The stack is half as large as that of a loop, which may also log them.
+     */
     @Test
     void readsAndDescribesTransactionsThatEtcdHasNested() throws InterruptedException {
         var text = new AtomicReference<String>();

@@ -55,8 +55,9 @@ final class Candidate extends Role {
     }
 
     /**
-     * A candidate must not lead before its own vote is durable, even if the other votes are enough. Otherwise it could forget the term in a crash, win it
-     * again from the same voters, and write other entries with the same index and term.
+     * A candidate must not lead before its own vote is durable, even if the other votes are enough. Otherwise it could
+     * forget the term in a crash, win it again from the same voters, and write other entries with the same index and
+     * term.
      */
     private boolean isOwnVoteDurable() {
         return consensus.tracker().hasVoteOf(consensus.id());

@@ -8,7 +8,10 @@ import org.kvorum.raft.confchange.Configuration;
 import org.kvorum.raft.tracker.Inflights;
 import org.kvorum.raft.tracker.Tracker;
 
-/** The state that all roles share: term, vote, leader, log and membership. Changes the role, and filters messages before the role receives them. */
+/**
+ * The state that all roles share: term, vote, leader, log and membership. Changes the role, and filters messages before
+ * the role receives them.
+ */
 final class Consensus {
     private final RaftConfig config;
     private final RaftLog log;
@@ -185,8 +188,8 @@ final class Consensus {
     /**
      * Applies a committed change and returns the new membership.
      *
-     * <p>The state machine may still apply entries from before a snapshot that has already replaced the log. Such a change affects only
-     * {@code machineMembership}, not the current membership.
+     * <p>The state machine may still apply entries from before a snapshot that has already replaced the log. Such a
+     * change affects only {@code machineMembership}, not the current membership.
      */
     Configuration changeMembership(ConfChangeV2 change) {
         machineMembership = Memberships.change(machineMembership, change);

@@ -72,7 +72,10 @@ final class Elections {
         return Outcome.ACCEPTED;
     }
 
-    /** Answers a candidate of this term, or a pre-candidate of a later one. A learner votes too, because it may have been promoted without knowing it yet. */
+    /**
+     * Answers a candidate of this term, or a pre-candidate of a later one. A learner votes too, because it may have
+     * been promoted without knowing it yet.
+     */
     Outcome answer(Message.VoteRequest request) {
         boolean votedForIt = consensus.vote() == request.from();
         boolean free = consensus.vote() == 0 && consensus.leader() == 0;
@@ -94,13 +97,19 @@ final class Elections {
         return Outcome.ACCEPTED;
     }
 
-    /** Returns whether this member may become leader: it needs a vote, and no pending snapshot that will replace its state. */
+    /**
+     * Returns whether this member may become leader: it needs a vote, and no pending snapshot that will replace its
+     * state.
+     */
     private boolean isPromotable() {
         return consensus.tracker().membership().isVoter(consensus.id())
                 && !consensus.log().hasPendingSnapshot();
     }
 
-    /** Returns whether a committed membership change is not applied yet. Until then, this member would count votes in an old membership. */
+    /**
+     * Returns whether a committed membership change is not applied yet. Until then, this member would count votes in an
+     * old membership.
+     */
     private boolean hasUnappliedConfChange() {
         var log = consensus.log();
         // The changes in a snapshot are applied already.

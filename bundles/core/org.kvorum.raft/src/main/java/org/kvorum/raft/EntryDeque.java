@@ -90,7 +90,10 @@ final class EntryDeque {
         firstIndex = index;
     }
 
-    /** Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} but at least one. */
+    /**
+     * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} but at
+     * least one.
+     */
     List<Entry> slice(long low, long high, long maxBytes) {
         if (low == high) {
             return List.of();

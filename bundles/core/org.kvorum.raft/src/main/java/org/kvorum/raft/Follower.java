@@ -104,7 +104,10 @@ final class Follower extends Role {
         consensus.outbox().sendAfterAppend(new Message.AppendAccepted(to, consensus.id(), consensus.term(), index));
     }
 
-    /** Rejects an append, with a hint where the logs may agree. The hint skips all entries of terms that the leader does not have there. */
+    /**
+     * Rejects an append, with a hint where the logs may agree. The hint skips all entries of terms that the leader does
+     * not have there.
+     */
     private void reject(Message.Append message) {
         var log = consensus.log();
         long hint =

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first log entries of every founder of a cluster: one for each member, already committed. All founders must create them from the same list in the same
- * order.
+ * The first log entries of every founder of a cluster: one for each member, already committed. All founders must create
+ * them from the same list in the same order.
  *
  * @param entries one for each member
  * @param hardState the hard state for these entries

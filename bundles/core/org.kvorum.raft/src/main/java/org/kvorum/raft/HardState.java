@@ -15,7 +15,9 @@ public record HardState(long term, long vote, long commit) {
     /** The state of a new member. */
     public static final HardState EMPTY = new HardState(0, 0, 0);
 
-    /** Written out, because each Ready compares states, and the generated method is slow until the JVM has optimized it. */
+    /**
+     * Written out, because each Ready compares states, and the generated method is slow until the JVM has optimized it.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof HardState that && term == that.term && vote == that.vote && commit == that.commit;

@@ -12,18 +12,27 @@ import org.kvorum.raft.tracker.ProgressState;
 
 /** A member that leads. It is created for one term, with the state that only a leader has. */
 final class Leader extends Role {
-    /** If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes no proposals during a transfer. */
+    /**
+     * If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes
+     * no proposals during a transfer.
+     */
     private static final int RESTS = 3;
 
     private final Replicator replicator;
     private final ReadQueue reads;
 
-    /** Reads that arrived before the first entry of this term was committed. Until then the leader does not know the commit index. */
+    /**
+     * Reads that arrived before the first entry of this term was committed. Until then the leader does not know the
+     * commit index.
+     */
     private final List<Message.ReadIndex> earlyReads = new ArrayList<>();
 
     private long transferee;
 
-    /** The voters that this leader has asked to take over because it cannot go on. They may be unable, too, so the others are asked first. */
+    /**
+     * The voters that this leader has asked to take over because it cannot go on. They may be unable, too, so the
+     * others are asked first.
+     */
     private final Set<Long> askedToSucceed = new HashSet<>();
 
     /** The election timeouts that have passed since the last of them was asked. */
@@ -116,9 +125,9 @@ final class Leader extends Role {
     }
 
     /**
-     * Returns whether this leader was removed or demoted and has to stop. It accepts no proposals, but leads until another member can take over at the next
-     * heartbeat, for at most an election timeout. If it stopped at once, the others would wait for that timeout, without knowing that the change is
-     * committed.
+     * Returns whether this leader was removed or demoted and has to stop. It accepts no proposals, but leads until
+     * another member can take over at the next heartbeat, for at most an election timeout. If it stopped at once, the
+     * others would wait for that timeout, without knowing that the change is committed.
      */
     private boolean isLeaving() {
         return consensus.config().elections().stepDownOnRemoval()
@@ -126,8 +135,9 @@ final class Leader extends Role {
     }
 
     /**
-     * Returns whether nothing became durable on this member for an election timeout, although a quorum of the others has committed more. Its disk does not respond,
-     * so it cannot apply entries, and must not keep the others from working.
+     * Returns whether nothing became durable on this member for an election timeout, although a quorum of the others
+     * has committed more. Its disk does not respond, so it cannot apply entries, and must not keep the others from
+     * working.
      */
     private boolean isLogStuck() {
         var log = consensus.log();
@@ -138,8 +148,8 @@ final class Leader extends Role {
     }
 
     /**
-     * Selects the next voter to ask for a takeover; 0 if there is none. It has most of the log, of those that receive entries, have answered since the last check
-     * of the quorum, and were not asked yet.
+     * Selects the next voter to ask for a takeover; 0 if there is none. It has most of the log, of those that receive
+     * entries, have answered since the last check of the quorum, and were not asked yet.
      */
     private long successor() {
         long best = 0;
@@ -322,7 +332,10 @@ final class Leader extends Role {
         }
     }
 
-    /** Advances the commit index to the highest entry on a quorum, if that entry is of this term: only then can no later leader lack it. */
+    /**
+     * Advances the commit index to the highest entry on a quorum, if that entry is of this term: only then can no later
+     * leader lack it.
+     */
     private boolean commit() {
         var log = consensus.log();
         long index = consensus.tracker().committed();
@@ -484,8 +497,9 @@ final class Leader extends Role {
     }
 
     /**
-     * Returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is needed: the sender still followed this leader after the read
-     * had begun. For reads of others, this proves nothing: they may have begun after the request was sent. See docs/internals/decisions/0009.
+     * Returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is needed: the
+     * sender still followed this leader after the read had begun. For reads of others, this proves nothing: they may
+     * have begun after the request was sent. See docs/internals/decisions/0009.
      */
     private boolean confirmsLeadership(long from) {
         return consensus.tracker().quorum().isReachedBy(id -> id == consensus.id() || id == from);

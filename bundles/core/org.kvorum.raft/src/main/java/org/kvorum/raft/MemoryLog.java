@@ -5,8 +5,8 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The durable log, kept in memory in addition to the one on disk. The member fills it from disk at the start, and then with every entry that has become
- * durable.
+ * The durable log, kept in memory in addition to the one on disk. The member fills it from disk at the start, and then
+ * with every entry that has become durable.
  *
  * <p>Belongs to the consensus thread.
  */
@@ -20,7 +20,10 @@ public final class MemoryLog implements RaftStorage {
 
     private final EntryDeque entries = new EntryDeque(1);
 
-    /** Stores everything that a {@link Ready} asked to save. Call it when that is durable, just before {@link Raft#appended}. */
+    /**
+     * Stores everything that a {@link Ready} asked to save. Call it when that is durable, just before
+     * {@link Raft#appended}.
+     */
     public void store(Ready ready) {
         ready.snapshot().ifPresent(this::applySnapshot);
         append(ready.entries());
@@ -38,7 +41,8 @@ public final class MemoryLog implements RaftStorage {
     }
 
     /**
-     * Appends consecutive entries. They replace existing entries from the same index on; entries that are compacted already are skipped.
+     * Appends consecutive entries. They replace existing entries from the same index on; entries that are compacted
+     * already are skipped.
      *
      * @throws IllegalArgumentException if the entries would leave a gap
      */

@@ -9,8 +9,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * The messages between members: one record for each kind of {@code raftpb.Message}.
  *
- * <p>Term 0 means that the message belongs to no term: members of any term may forward proposals, read requests and transfer requests. etcd's local kinds
- * (hup, beat, storage…) are not messages here, but methods of {@link Raft} and fields of {@link Ready}.
+ * <p>Term 0 means that the message belongs to no term: members of any term may forward proposals, read requests and
+ * transfer requests. etcd's local kinds (hup, beat, storage…) are not messages here, but methods of {@link Raft} and
+ * fields of {@link Ready}.
  */
 @ProviderType
 public sealed interface Message {
@@ -70,7 +71,8 @@ public sealed interface Message {
     }
 
     /**
-     * Entries that follow the one at {@code previousIndex} ({@code MsgApp}). Without entries, it only advances the commit index.
+     * Entries that follow the one at {@code previousIndex} ({@code MsgApp}). Without entries, it only advances the
+     * commit index.
      *
      * @param previousIndex the index before the first entry
      * @param previousTerm the term of the entry at that index
@@ -91,7 +93,8 @@ public sealed interface Message {
     }
 
     /**
-     * The follower has the leader's log up to {@code index}, durably ({@code MsgAppResp}). With index 0, it only tells an old leader that its term is over.
+     * The follower has the leader's log up to {@code index}, durably ({@code MsgAppResp}). With index 0, it only tells
+     * an old leader that its term is over.
      */
     record AppendAccepted(long to, long from, long term, long index) implements Message {
         @Override
@@ -172,7 +175,10 @@ public sealed interface Message {
         }
     }
 
-    /** A proposal forwarded to the leader ({@code MsgProp}). Terms and indexes of its entries are 0; the leader assigns them. */
+    /**
+     * A proposal forwarded to the leader ({@code MsgProp}). Terms and indexes of its entries are 0; the leader assigns
+     * them.
+     */
     record Propose(long to, long from, List<Entry> entries) implements Message {
         public Propose {
             entries = List.copyOf(entries);

@@ -3,7 +3,10 @@ package org.kvorum.raft;
 
 /** The outcome of a request or a message. Only {@link #ACCEPTED} has an effect. */
 public enum Outcome {
-    /** Accepted. A proposal is in the leader's log or on its way to the leader; it is not committed yet and may still be lost. */
+    /**
+     * Accepted. A proposal is in the leader's log or on its way to the leader; it is not committed yet and may still be
+     * lost.
+     */
     ACCEPTED,
     /** Ignored, because it is outdated, from an unknown member, or not for this role. */
     IGNORED,

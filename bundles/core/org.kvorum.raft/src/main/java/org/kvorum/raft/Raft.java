@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The Raft node of one member. Its input is ticks, messages, proposals and acknowledgements; its output is {@link Ready}, a list of work for the caller. The
- * same calls with the same random numbers always produce the same output.
+ * The Raft node of one member. Its input is ticks, messages, proposals and acknowledgements; its output is
+ * {@link Ready}, a list of work for the caller. The same calls with the same random numbers always produce the same
+ * output.
  *
  * <pre>{@code
  * var log = new MemoryLog();                       // filled from disk
@@ -30,7 +31,8 @@ import org.kvorum.bytes.Bytes;
  * }
  * }</pre>
  *
- * <p>Belongs to one thread; no method blocks. An {@link AssertionError} means that the caller or the algorithm broke an invariant: the member must stop.
+ * <p>Belongs to one thread; no method blocks. An {@link AssertionError} means that the caller or the algorithm broke an
+ * invariant: the member must stop.
  */
 public final class Raft {
     private final Consensus consensus;
@@ -42,7 +44,10 @@ public final class Raft {
     private long readySequence;
     private long appendedSequence;
 
-    /** Continues from the state in the storage and from {@link RaftConfig#applied}. A new member has an empty storage, or a {@link Founding}. */
+    /**
+     * Continues from the state in the storage and from {@link RaftConfig#applied}. A new member has an empty storage,
+     * or a {@link Founding}.
+     */
     public Raft(RaftConfig config, RaftStorage storage) {
         this.consensus = new Consensus(config, storage);
         this.handedOutHardState = consensus.hardState();
@@ -86,21 +91,25 @@ public final class Raft {
     }
 
     /**
-     * Requests the index for a linearizable read. The answer is a {@link ReadState} with the same context, on this member. It may be lost; then retry with
-     * another context.
+     * Requests the index for a linearizable read. The answer is a {@link ReadState} with the same context, on this
+     * member. It may be lost; then retry with another context.
      */
     public Outcome readIndex(Bytes context) {
         return step(new Message.ReadIndex(consensus.id(), consensus.id(), context));
     }
 
-    /** Transfers leadership to another member; aborted after an election timeout. {@link Ready#softState()} shows the result. */
+    /**
+     * Transfers leadership to another member; aborted after an election timeout. {@link Ready#softState()} shows the
+     * result.
+     */
     public Outcome transferLeadership(long transferee) {
         return step(new Message.TransferLeader(consensus.id(), transferee, 0));
     }
 
     /**
-     * Sets whether this member declines the leadership, because it stops or cannot work. As a leader, it then asks the other voters in turn to take over. As a
-     * follower, it ignores such requests, and campaigns only when no other member has won for several election timeouts: its log may be the only complete one.
+     * Sets whether this member declines the leadership, because it stops or cannot work. As a leader, it then asks the
+     * other voters in turn to take over. As a follower, it ignores such requests, and campaigns only when no other
+     * member has won for several election timeouts: its log may be the only complete one.
      */
     public void declineLeadership(boolean declines) {
         consensus.declineLeadership(declines);
@@ -178,7 +187,10 @@ public final class Raft {
         return true;
     }
 
-    /** Work becomes durable in order. So when this Ready is durable, the whole log up to its last entry is durable, or has been replaced. */
+    /**
+     * Work becomes durable in order. So when this Ready is durable, the whole log up to its last entry is durable, or
+     * has been replaced.
+     */
     private Ready.Acknowledgement acknowledgement(Ready.LogWork work, Outbox.Mail mail) {
         var log = consensus.log();
         readySequence++;
@@ -191,7 +203,10 @@ public final class Raft {
                 mail.toSelf());
     }
 
-    /** Reports that everything this Ready asked to save is durable and in the storage. Call it for every Ready, in order. */
+    /**
+     * Reports that everything this Ready asked to save is durable and in the storage. Call it for every Ready, in
+     * order.
+     */
     public void appended(Ready ready) {
         var done = ready.acknowledgement();
         if (done.sequence() != appendedSequence + 1) {
@@ -210,15 +225,20 @@ public final class Raft {
         done.toSelf().forEach(consensus::step);
     }
 
-    /** Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the same entry. */
+    /**
+     * Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the
+     * same entry.
+     */
     public ConfState applyConfChange(ConfChange change) {
         return applyConfChange(change.asV2());
     }
 
     /**
-     * Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the same entry.
+     * Applies a committed membership change and returns the new membership. Call it before {@link #applied} for the
+     * same entry.
      *
-     * @throws IllegalArgumentException if the change is not valid in the current membership; a leader would have refused it
+     * @throws IllegalArgumentException if the change is not valid in the current membership; a leader would have
+     *     refused it
      */
     public ConfState applyConfChange(ConfChangeV2 change) {
         return Memberships.toConfState(consensus.changeMembership(change));
@@ -231,7 +251,10 @@ public final class Raft {
         consensus.role().applied(payload);
     }
 
-    /** Returns whether {@link #applied} can change anything at the moment. If not, the call may wait until there is other input. */
+    /**
+     * Returns whether {@link #applied} can change anything at the moment. If not, the call may wait until there is
+     * other input.
+     */
     public boolean awaitsApplied() {
         return consensus.awaitsApplied();
     }

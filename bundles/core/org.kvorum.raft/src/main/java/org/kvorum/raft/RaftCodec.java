@@ -14,8 +14,8 @@ import org.kvorum.bytes.WireWriter;
 /**
  * Encodes the values of this package as etcd's {@code raftpb} messages, and decodes them.
  *
- * <p>Numbers of entries, hard states and configurations are written even if they are 0, as etcd does; readers treat a missing field as 0. Unknown fields are
- * ignored. Decoded data shares the array it was read from.
+ * <p>Numbers of entries, hard states and configurations are written even if they are 0, as etcd does; readers treat a
+ * missing field as 0. Unknown fields are ignored. Decoded data shares the array it was read from.
  *
  * <p>Decoders throw {@link WireFormatException} for malformed bytes. All methods are pure and thread-safe.
  */
@@ -264,7 +264,10 @@ public final class RaftCodec {
         out.varintPresent(5, state.autoLeave() ? 1 : 0);
     }
 
-    /** Checks that a term or index is not negative. They are unsigned on the wire, but no log reaches 64 bits, so such a value is damage. */
+    /**
+     * Checks that a term or index is not negative. They are unsigned on the wire, but no log reaches 64 bits, so such a
+     * value is damage.
+     */
     static long position(long value, String what) {
         if (value < 0) {
             throw new WireFormatException(what + " out of range: " + Long.toUnsignedString(value));

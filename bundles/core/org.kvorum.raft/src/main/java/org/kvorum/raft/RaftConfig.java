@@ -29,10 +29,13 @@ public record RaftConfig(
     /**
      * When elections take place.
      *
-     * @param electionTicks ticks without a leader after which a follower campaigns; the real timeout is random, from this value to just below twice this value
+     * @param electionTicks ticks without a leader after which a follower campaigns; the real timeout is random, from
+     *     this value to just below twice this value
      * @param heartbeatTicks ticks between two heartbeats of a leader; less than {@code electionTicks}
-     * @param preVote whether a candidate first asks if it would win, so that a returning member does not disturb a working leader
-     * @param checkQuorum whether a leader steps down if a quorum does not answer for an election timeout, and followers refuse to vote while they hear a leader
+     * @param preVote whether a candidate first asks if it would win, so that a returning member does not disturb a
+     *     working leader
+     * @param checkQuorum whether a leader steps down if a quorum does not answer for an election timeout, and followers
+     *     refuse to vote while they hear a leader
      * @param stepDownOnRemoval whether a leader steps down after it has applied its own removal or demotion
      */
     public record Elections(
@@ -73,7 +76,8 @@ public record RaftConfig(
      * The limits of entries that wait.
      *
      * @param maxUncommittedBytes the maximum size of uncommitted proposals on a leader; 0 for no limit
-     * @param maxApplyBytes the maximum size of committed entries that are returned but not yet applied; a single entry is always returned
+     * @param maxApplyBytes the maximum size of committed entries that are returned but not yet applied; a single entry
+     *     is always returned
      */
     public record Backlog(long maxUncommittedBytes, long maxApplyBytes) {}
 
@@ -89,7 +93,10 @@ public record RaftConfig(
                 "lease-based reads need checkQuorum: a leader cut off must notice");
     }
 
-    /** Returns etcd's defaults: election after 10 ticks, heartbeat every tick, pre-vote, check-quorum, appends of 1 MiB, 512 of them unanswered. */
+    /**
+     * Returns etcd's defaults: election after 10 ticks, heartbeat every tick, pre-vote, check-quorum, appends of 1 MiB,
+     * 512 of them unanswered.
+     */
     public static RaftConfig of(long id, RandomGenerator random) {
         return new RaftConfig(
                 id,

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log of the consensus: the durable entries in the storage, the unstable ones after them, and the committed and applied indexes.
+ * The log of the consensus: the durable entries in the storage, the unstable ones after them, and the committed and
+ * applied indexes.
  *
  * <pre>
  *   first                applied   applying   committed            last
@@ -97,7 +98,10 @@ final class RaftLog {
         return hasTerm(index) && term(index) == term;
     }
 
-    /** Returns whether another log has all entries committed here, by Raft's rule: a later last term, or the same last term and at least the same length. */
+    /**
+     * Returns whether another log has all entries committed here, by Raft's rule: a later last term, or the same last
+     * term and at least the same length.
+     */
     boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
         long ownTerm = lastTerm();
         return ownTerm < otherLastTerm || (ownTerm == otherLastTerm && lastIndex() <= otherLastIndex);
@@ -127,8 +131,8 @@ final class RaftLog {
     }
 
     /**
-     * Returns the last index up to {@code index} whose term is not above {@code term}; the logs cannot agree after it. The search stops where the log is
-     * compacted.
+     * Returns the last index up to {@code index} whose term is not above {@code term}; the logs cannot agree after it.
+     * The search stops where the log is compacted.
      */
     long lastIndexWithTermUpTo(long index, long term) {
         long candidate = index;
@@ -206,8 +210,8 @@ final class RaftLog {
     }
 
     /**
-     * Returns the last index that may be applied. It must be durable on this member too; otherwise the state machine could be ahead of its log after a
-     * restart.
+     * Returns the last index that may be applied. It must be durable on this member too; otherwise the state machine
+     * could be ahead of its log after a restart.
      */
     private long appliable() {
         return Math.min(committed, stableIndex());

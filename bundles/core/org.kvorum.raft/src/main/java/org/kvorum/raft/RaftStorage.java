@@ -5,11 +5,11 @@ import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * The durable part of the log, as the consensus reads it. It contains only entries that {@link Raft#appended} has confirmed, not those that {@link Ready} has
- * just returned.
+ * The durable part of the log, as the consensus reads it. It contains only entries that {@link Raft#appended} has
+ * confirmed, not those that {@link Ready} has just returned.
  *
- * <p>Called and changed on the consensus thread only; it must not change during a call of {@link Raft}. It never blocks and never fails, so read the disk and
- * handle its errors before. {@link MemoryLog} is the usual implementation.
+ * <p>Called and changed on the consensus thread only; it must not change during a call of {@link Raft}. It never blocks
+ * and never fails, so read the disk and handle its errors before. {@link MemoryLog} is the usual implementation.
  */
 @ConsumerType
 public interface RaftStorage {
@@ -29,11 +29,14 @@ public interface RaftStorage {
     long term(long index);
 
     /**
-     * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} as counted by {@link RaftCodec#entrySize},
-     * but at least one; {@code firstIndex() <= low < high <= lastIndex() + 1}.
+     * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} as
+     * counted by {@link RaftCodec#entrySize}, but at least one; {@code firstIndex() <= low < high <= lastIndex() + 1}.
      */
     List<Entry> entries(long low, long high, long maxBytes);
 
-    /** Returns the latest snapshot, or {@link Snapshot#EMPTY} if none can be sent now. Its index is at least {@code firstIndex() - 1}. */
+    /**
+     * Returns the latest snapshot, or {@link Snapshot#EMPTY} if none can be sent now. Its index is at least
+     * {@code firstIndex() - 1}.
+     */
     Snapshot snapshot();
 }

@@ -6,8 +6,8 @@ public enum ReadOnlyMode {
     /** It asks a quorum; safe with any clocks. */
     SAFE,
     /**
-     * It relies on answers of a quorum within the last election timeout. Clocks that run at different speeds can cause stale reads. Needs
-     * {@code checkQuorum}.
+     * It relies on answers of a quorum within the last election timeout. Clocks that run at different speeds can cause
+     * stale reads. Needs {@code checkQuorum}.
      */
     LEASE_BASED
 }

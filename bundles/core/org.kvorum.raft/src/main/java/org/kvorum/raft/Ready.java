@@ -10,12 +10,15 @@ import java.util.Optional;
  * <p>The three kinds of work may run in parallel, each in the order of the Readies:
  *
  * <ul>
- *   <li><em>disk</em>: make {@link #snapshot()}, {@link #entries()} and {@link #hardState()} durable, entries before the hard state. Then, on the consensus
- *       thread and for every Ready in order, call {@link MemoryLog#store} and {@link Raft#appended}, and after that send {@link #messagesAfterAppend()}. One
- *       fsync may cover several Readies; it is needed only if one of them has {@link #mustSync()}.
- *   <li><em>network</em>: send {@link #messages()} at once, without waiting for the disk: the leader and its followers write their logs in parallel.
- *   <li><em>state machine</em>: apply {@link #committedEntries()}, call {@link Raft#applyConfChange} for each membership change, then {@link Raft#applied}.
- *       Apply a snapshot in the same order, once it is durable, and report it to {@link Raft#applied} too. The entries after it come in later Readies.
+ *   <li><em>disk</em>: make {@link #snapshot()}, {@link #entries()} and {@link #hardState()} durable, entries before
+ *       the hard state. Then, on the consensus thread and for every Ready in order, call {@link MemoryLog#store} and
+ *       {@link Raft#appended}, and after that send {@link #messagesAfterAppend()}. One fsync may cover several Readies;
+ *       it is needed only if one of them has {@link #mustSync()}.
+ *   <li><em>network</em>: send {@link #messages()} at once, without waiting for the disk: the leader and its followers
+ *       write their logs in parallel.
+ *   <li><em>state machine</em>: apply {@link #committedEntries()}, call {@link Raft#applyConfChange} for each
+ *       membership change, then {@link Raft#applied}. Apply a snapshot in the same order, once it is durable, and
+ *       report it to {@link Raft#applied} too. The entries after it come in later Readies.
  * </ul>
  *
  * <p>Messages may be lost, duplicated and reordered.
@@ -90,7 +93,10 @@ public final class Ready {
         return mustSync;
     }
 
-    /** Returns the leader's snapshot. Save it and replace the state of the state machine by it; all entries saved before are obsolete. */
+    /**
+     * Returns the leader's snapshot. Save it and replace the state of the state machine by it; all entries saved before
+     * are obsolete.
+     */
     public Optional<Snapshot> snapshot() {
         return snapshot;
     }
@@ -101,14 +107,16 @@ public final class Ready {
     }
 
     /**
-     * Returns the messages to send at once. In a {@link Message.InstallSnapshot}, the caller may use a later snapshot of the state machine. It must do so if
-     * the log's snapshot is older than the receiver's membership.
+     * Returns the messages to send at once. In a {@link Message.InstallSnapshot}, the caller may use a later snapshot
+     * of the state machine. It must do so if the log's snapshot is older than the receiver's membership.
      */
     public List<Message> messages() {
         return messages;
     }
 
-    /** Returns the messages to send after the data of this and all earlier Readies is durable, because they confirm it. */
+    /**
+     * Returns the messages to send after the data of this and all earlier Readies is durable, because they confirm it.
+     */
     public List<Message> messagesAfterAppend() {
         return messagesAfterAppend;
     }
@@ -124,8 +132,9 @@ public final class Ready {
     }
 
     /**
-     * Returns whether the data may be saved together with that of the next Ready, and its messages sent then. So it is for a new commit index alone: after a restart,
-     * the member learns it from the leader again. A confirmation that repeats the previous one can wait, too: the leader needs it only if the previous one was lost.
+     * Returns whether the data may be saved together with that of the next Ready, and its messages sent then. So it is
+     * for a new commit index alone: after a restart, the member learns it from the leader again. A confirmation that
+     * repeats the previous one can wait, too: the leader needs it only if the previous one was lost.
      */
     public boolean canWait() {
         return !mustSync

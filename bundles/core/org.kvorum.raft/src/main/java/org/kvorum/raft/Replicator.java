@@ -19,7 +19,10 @@ final class Replicator {
         this.tracker = consensus.tracker();
     }
 
-    /** Sends each other member as many entries as its window allows, or an empty append, because the commit index may have changed. */
+    /**
+     * Sends each other member as many entries as its window allows, or an empty append, because the commit index may
+     * have changed.
+     */
     void broadcast() {
         for (long id : tracker.ids()) {
             if (id != consensus.id() && send(id, true)) {
@@ -45,7 +48,10 @@ final class Replicator {
         }
     }
 
-    /** Sends the member one append, or a snapshot if the entries that it needs are compacted; returns whether anything was sent. */
+    /**
+     * Sends the member one append, or a snapshot if the entries that it needs are compacted; returns whether anything
+     * was sent.
+     */
     boolean send(long id, boolean alsoEmpty) {
         var member = tracker.progress(id);
         if (member == null || member.isPaused()) {
@@ -82,7 +88,10 @@ final class Replicator {
         return true;
     }
 
-    /** Sends a heartbeat to every other member, with a commit index not above the last entry on which the logs are known to agree. */
+    /**
+     * Sends a heartbeat to every other member, with a commit index not above the last entry on which the logs are known
+     * to agree.
+     */
     void heartbeat(Bytes context) {
         for (long id : tracker.ids()) {
             var member = tracker.progress(id);

@@ -4,7 +4,10 @@ package org.kvorum.raft;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 
-/** The behaviour of a member in its current role. By default, messages are ignored. Only messages of the current term, or of no term, get here. */
+/**
+ * The behaviour of a member in its current role. By default, messages are ignored. Only messages of the current term,
+ * or of no term, get here.
+ */
 abstract sealed class Role implements Message.Handler<Outcome> permits Follower, Candidate, Leader {
     final Consensus consensus;
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-/** Counts ticks. Every term gets a new random election timeout, so that two candidates do not collide again and again. */
+/**
+ * Counts ticks. Every term gets a new random election timeout, so that two candidates do not collide again and again.
+ */
 final class Timers {
     private final RaftConfig config;
     private int electionElapsed;

@@ -93,7 +93,9 @@ final class Unstable {
         return snapshot;
     }
 
-    /** Removes the entries up to {@code index}, which are durable now, if the entry at that index still has this term. */
+    /**
+     * Removes the entries up to {@code index}, which are durable now, if the entry at that index still has this term.
+     */
     void stableTo(long index, long term) {
         if (offset() <= index && index < end() && entries.get(index).term() == term) {
             entries.dropBefore(index + 1);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Raft consensus as a deterministic state machine: its input is step, tick and propose, its output is one immutable Ready. Called by the member's loop and by
- * the simulator, on one thread. It has no threads, clocks, files, sockets or randomness of its own. Messages and entries correspond to etcd's {@code raftpb}.
+ * Raft consensus as a deterministic state machine: its input is step, tick and propose, its output is one immutable
+ * Ready. Called by the member's loop and by the simulator, on one thread. It has no threads, clocks, files, sockets or
+ * randomness of its own. Messages and entries correspond to etcd's {@code raftpb}.
  */
 @Export
 @Version("1.0.0")

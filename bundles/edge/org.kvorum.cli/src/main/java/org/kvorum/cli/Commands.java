@@ -36,7 +36,10 @@ public final class Commands {
         return new Commands(name, GlobalFlags.ofProgram());
     }
 
-    /** Returns the commands of a console inside a member. Command lines begin with the command, and the global flags do not concern connections. */
+    /**
+     * Returns the commands of a console inside a member. Command lines begin with the command, and the global flags do
+     * not concern connections.
+     */
     public static Commands ofShell() {
         return new Commands("", GlobalFlags.ofShell());
     }

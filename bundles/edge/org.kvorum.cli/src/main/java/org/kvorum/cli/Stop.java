@@ -42,7 +42,10 @@ public final class Stop {
         return told.getCount() == 0;
     }
 
-    /** Registers a listener. It is called once by the thread that gives the signal, or at once if the signal was given before. */
+    /**
+     * Registers a listener. It is called once by the thread that gives the signal, or at once if the signal was given
+     * before.
+     */
     public void whenTold(Runnable listener) {
         if (armed.compareAndSet(false, true)) {
             arm.run();

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.cli.text.Utf8;
 
-/** Reads the arguments of a program with all their bytes. Those that the JVM passes to a program lack the bytes that are not valid UTF-8. */
+/**
+ * Reads the arguments of a program with all their bytes. Those that the JVM passes to a program lack the bytes that are
+ * not valid UTF-8.
+ */
 public final class Words {
     private static final char REPLACEMENT = '\ufffd';
 

@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Converts the properties of a configuration to flags: removes properties that tools add, and joins lists with commas. */
+/**
+ * Converts the properties of a configuration to flags: removes properties that tools add, and joins lists with commas.
+ */
 final class GivenSettings {
     /** Names with a dot or colon are added by OSGi services; flags have neither. */
     private static final Pattern NO_FLAG = Pattern.compile(".*[.:].*");

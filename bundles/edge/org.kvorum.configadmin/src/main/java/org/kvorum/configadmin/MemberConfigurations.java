@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the configurations of the factory {@value #FACTORY_PID}, whose properties are flags. If {@code name} is the member for which the process was
- * started, the configuration changes the dynamic settings of that member; deleting it restores the original values. Any other name defines an additional
- * member in this framework. That member starts with these settings, restarts if a static setting changes, and stops when the configuration is deleted.
+ * Applies the configurations of the factory {@value #FACTORY_PID}, whose properties are flags. If {@code name} is the
+ * member for which the process was started, the configuration changes the dynamic settings of that member; deleting it
+ * restores the original values. Any other name defines an additional member in this framework. That member starts with
+ * these settings, restarts if a static setting changes, and stops when the configuration is deleted.
  *
  * <p>Without {@code name}, the member is named by the end of the PID: {@code n1} for {@code org.kvorum.member~n1}.
  */

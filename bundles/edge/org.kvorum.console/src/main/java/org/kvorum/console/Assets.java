@@ -22,8 +22,8 @@ import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own jars; an import map tells the browser
- * where they are.
+ * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own
+ * jars; an import map tells the browser where they are.
  */
 final class Assets {
     private static final Pattern NAME = Pattern.compile("/[A-Za-z0-9@._/-]*");

@@ -18,7 +18,10 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.web.WebResponse;
 
-/** The state of all members, for pages that wait for changes. While no page waits, this object only notes changes of the leader. */
+/**
+ * The state of all members, for pages that wait for changes. While no page waits, this object only notes changes of the
+ * leader.
+ */
 final class ClusterView implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
     /** Other members are asked after this many ticks, or when the leader changes. */

@@ -23,8 +23,9 @@ import org.kvorum.command.RequestText;
 import org.kvorum.command.Touch;
 
 /**
- * Shows the keys as a tree, with a slash between the levels. Jumps from one entry of a level to the next one, and takes the number of keys below it from the
- * index, so that a level with a million keys below it costs as much as one with ten.
+ * Shows the keys as a tree, with a slash between the levels. Jumps from one entry of a level to the next one, and takes
+ * the number of keys below it from the index, so that a level with a million keys below it costs as much as one with
+ * ten.
  */
 final class KeyTree {
     private static final int ENTRIES_MAX = 100;
@@ -82,7 +83,10 @@ final class KeyTree {
         return page(entries, whole, first(next, whole.rangeEnd()) == null ? null : next);
     }
 
-    /** Returns the part of the key up to the next separator, {@code null} if there is none. A separator at the beginning belongs to the first name. */
+    /**
+     * Returns the part of the key up to the next separator, {@code null} if there is none. A separator at the beginning
+     * belongs to the first name.
+     */
     private static @Nullable Bytes group(Bytes key, int from) {
         for (int i = from + 1; i < key.length() - 1; i++) {
             if (key.at(i) == SEPARATOR) {

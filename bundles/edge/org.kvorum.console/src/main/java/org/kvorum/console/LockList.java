@@ -22,8 +22,8 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.Touch;
 
 /**
- * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease; the oldest key is the holder, the others
- * wait.
+ * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;
+ * the oldest key is the holder, the others wait.
  */
 final class LockList {
     /** More leases than this are not searched. */

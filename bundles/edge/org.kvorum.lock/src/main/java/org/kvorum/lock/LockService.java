@@ -65,8 +65,8 @@ public final class LockService implements RpcService {
     }
 
     /**
-     * Completes with the revision of the answer's header. A place that had to wait is read again, because its lease may have ended meanwhile; the result is empty
-     * then.
+     * Completes with the revision of the answer's header. A place that had to wait is read again, because its lease may
+     * have ended meanwhile; the result is empty then.
      */
     private static CompletableFuture<Optional<Long>> confirm(Place place, LocalClient client) {
         if (place.first()) {

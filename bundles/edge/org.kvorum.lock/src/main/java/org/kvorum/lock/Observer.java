@@ -15,7 +15,8 @@ import org.kvorum.command.KeyValue;
 import org.kvorum.local.queue.LockQueue;
 
 /**
- * One {@code Observe} call. Guarded by itself: requests come on the transport's loop, changes on the hub's, answers to reads on the member's.
+ * One {@code Observe} call. Guarded by itself: requests come on the transport's loop, changes on the hub's, answers to
+ * reads on the member's.
  *
  * <pre>
  *   look --none--> wait for the first put below the prefix --+
@@ -23,7 +24,8 @@ import org.kvorum.local.queue.LockQueue;
  *    +------------------------------- deleted <--------------------------------+
  * </pre>
  *
- * If the hub ends the watch, the observer continues at the next hub with the next revision. If that is compacted, it reads the leader again.
+ * If the hub ends the watch, the observer continues at the next hub with the next revision. If that is compacted, it
+ * reads the leader again.
  */
 final class Observer implements RequestStream {
     private final LocalClient client;

@@ -9,8 +9,8 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.WireFormatException;
 
 /**
- * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the texts of its errors, not their codes. So the code is
- * Unknown here, too.
+ * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the texts of its
+ * errors, not their codes. So the code is Unknown here, too.
  */
 final class RpcFailures {
 

@@ -24,8 +24,8 @@ public final class ExporterWhiteboard {
     private final IdentityHashMap<MetricsExporter, Map<String, ?>> exporters = new IdentityHashMap<>();
 
     /**
-     * The number of registrations of each exporter. An exporter with several ones exports only once, with the properties of the first, until the last one is
-     * gone.
+     * The number of registrations of each exporter. An exporter with several ones exports only once, with the
+     * properties of the first, until the last one is gone.
      */
     private final IdentityHashMap<MetricsExporter, Integer> registrations = new IdentityHashMap<>();
 

@@ -13,8 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.kvorum.api.env.Disk;
 
 /**
- * The resources that the process uses, under the names of Prometheus' clients. The values come from {@code /proc} and from the management beans of the JVM.
- * Loading these beans takes long, so nothing is read before the first request for the page.
+ * The resources that the process uses, under the names of Prometheus' clients. The values come from {@code /proc} and
+ * from the management beans of the JVM. Loading these beans takes long, so nothing is read before the first request for
+ * the page.
  */
 final class ProcessFigures {
     private static final Path PROC = Path.of("/proc/self");
@@ -23,7 +24,9 @@ final class ProcessFigures {
     /** Linux shows times in hundredths of a second, whatever its clock does. */
     private static final double TICKS_PER_SECOND = 100;
 
-    /** Fields of {@code /proc/self/stat} after the name of the program, which is the second and may contain anything. */
+    /**
+     * Fields of {@code /proc/self/stat} after the name of the program, which is the second and may contain anything.
+     */
     private static final int USER_TICKS = 11, SYSTEM_TICKS = 12, VIRTUAL_BYTES = 20;
 
     /** All bits of an unsigned number of 64. */

@@ -13,7 +13,8 @@ import org.osgi.service.component.annotations.Reference;
 /**
  * Creates the event loops of the client edge while the member starts.
  *
- * <p>The edge needs most of its start time to load the classes of Netty and gRPC. A thread does this while the member recovers, not afterwards.
+ * <p>The edge needs most of its start time to load the classes of Netty and gRPC. A thread does this while the member
+ * recovers, not afterwards.
  */
 @Component(service = ClientLoops.class, immediate = true)
 public final class ClientLoops {

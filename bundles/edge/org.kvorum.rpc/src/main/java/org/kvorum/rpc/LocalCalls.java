@@ -22,7 +22,9 @@ import org.kvorum.rpc.http2.CallHandler;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
 
-/** Offers all methods of a handler to the transport of grpc-java for clients in the same process. Messages stay encoded. */
+/**
+ * Offers all methods of a handler to the transport of grpc-java for clients in the same process. Messages stay encoded.
+ */
 final class LocalCalls extends HandlerRegistry {
     private static final Marshaller MARSHALLER = new Marshaller();
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.rpc.http2.CallHandler;
 
 /**
- * A channel to the member's services without a socket, for bundles that are gRPC clients. It is created at the first request, because most processes do not use
- * it.
+ * A channel to the member's services without a socket, for bundles that are gRPC clients. It is created at the first
+ * request, because most processes do not use it.
  */
 final class LocalChannel implements AutoCloseable {
     private final CallHandler methods;

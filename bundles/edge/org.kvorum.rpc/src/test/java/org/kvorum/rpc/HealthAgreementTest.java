@@ -30,7 +30,9 @@ import org.kvorum.rpc.fake.FakeMember;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
-/** Compares the health checks of the framework with those over HTTP: they must give the same result for the same member. */
+/**
+ * Compares the health checks of the framework with those over HTTP: they must give the same result for the same member.
+ */
 final class HealthAgreementTest {
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -633,7 +633,10 @@ final class HttpEdgeTest {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + fixture.port + path));
     }
 
-    /** Returns a free port below the range for outgoing connections, so that none of these can take it before the test does. */
+    /**
+     * Returns a free port below the range for outgoing connections, so that none of these can take it before the test
+     * does.
+     */
     private static int freePort() throws IOException {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);

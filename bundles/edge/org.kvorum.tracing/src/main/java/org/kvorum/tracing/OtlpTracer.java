@@ -42,7 +42,10 @@ final class OtlpTracer implements Tracing.Tracer, AutoCloseable {
         this.tracer = provider.get("org.kvorum");
     }
 
-    /** Creates a tracer. A collector that is not reachable is not an error: the spans are lost then, and the log says so. */
+    /**
+     * Creates a tracer. A collector that is not reachable is not an error: the spans are lost then, and the log says
+     * so.
+     */
     static OtlpTracer open(MemberSettings settings) {
         var address = settings.get(Setting.DISTRIBUTED_TRACING_ADDRESS);
         var instance = settings.get(Setting.DISTRIBUTED_TRACING_INSTANCE_ID);

@@ -34,8 +34,9 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
 
 /**
- * Stores the membership in the buckets for members, removed members and the cluster, and a summary of it in the metadata, from which etcd reads how to open the
- * database. Readers use an immutable copy in memory, which is replaced with every change.
+ * Stores the membership in the buckets for members, removed members and the cluster, and a summary of it in the
+ * metadata, from which etcd reads how to open the database. Readers use an immutable copy in memory, which is replaced
+ * with every change.
  */
 final class BackendMembership implements Membership {
     private static final Bytes CLUSTER_VERSION = Bytes.utf8("clusterVersion");
@@ -222,7 +223,10 @@ final class BackendMembership implements Membership {
         }
     }
 
-    /** Returns whether the cluster may have members before 3.6, which store the membership in two formats and trust the older one. */
+    /**
+     * Returns whether the cluster may have members before 3.6, which store the membership in two formats and trust the
+     * older one.
+     */
     private static boolean isBeforeOneStore(String clusterVersion) {
         var numbers = clusterVersion.split("\\.", -1);
         return numbers.length < 2 || (numbers[0].equals("3") && Integer.parseInt(numbers[1]) < ONE_STORE_SINCE_MINOR);

@@ -20,8 +20,8 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The membership in the format of etcd's v2 store, a tree of paths. Snapshots still contain it: members up to 3.6 cannot start from a
- * snapshot without it, and members up to 3.5 trust it more than the database that is sent with it.
+ * The membership in the format of etcd's v2 store, a tree of paths. Snapshots still contain it: members up to 3.6
+ * cannot start from a snapshot without it, and members up to 3.5 trust it more than the database that is sent with it.
  *
  * <pre>
  * /0/members/&lt;id&gt;/raftAttributes   {"peerURLs":[…],"isLearner":true}

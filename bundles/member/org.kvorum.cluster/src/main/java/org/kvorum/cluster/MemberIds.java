@@ -13,7 +13,8 @@ public final class MemberIds {
     private MemberIds() {}
 
     /**
-     * Returns the id of a member: the first eight bytes of the SHA-1 of its sorted peer URLs, the cluster token, and, for a member added at run time, the time.
+     * Returns the id of a member: the first eight bytes of the SHA-1 of its sorted peer URLs, the cluster token, and,
+     * for a member added at run time, the time.
      *
      * @param unixSeconds when it was added; empty for a founder of the cluster
      */
@@ -25,7 +26,10 @@ public final class MemberIds {
         return firstLong(sha1);
     }
 
-    /** Returns the id of a cluster: the first eight bytes of the SHA-1 of the ids of its first members, ascending as unsigned numbers. */
+    /**
+     * Returns the id of a cluster: the first eight bytes of the SHA-1 of the ids of its first members, ascending as
+     * unsigned numbers.
+     */
     public static long cluster(Collection<Long> memberIds) {
         var sha1 = sha1();
         memberIds.stream()

@@ -14,7 +14,10 @@ import org.kvorum.text.GoDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compacts the history at intervals while this member is the leader. It keeps either the revisions of a period, or a number of revisions. Runs on a loop. */
+/**
+ * Compacts the history at intervals while this member is the leader. It keeps either the revisions of a period, or a
+ * number of revisions. Runs on a loop.
+ */
 final class AutoCompactor {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
     private static final Duration REVISION_CHECK_INTERVAL = Duration.ofMinutes(5);
@@ -48,7 +51,8 @@ final class AutoCompactor {
      * Starts the checks.
      *
      * @param mode {@code periodic} or {@code revision}
-     * @param retention how much history to keep: a Go duration, a number of hours, or a number of revisions; {@code 0} turns the compaction off
+     * @param retention how much history to keep: a Go duration, a number of hours, or a number of revisions; {@code 0}
+     *     turns the compaction off
      */
     void start(String mode, String retention) {
         if (retention.equals("0") || retention.isEmpty()) {
@@ -70,7 +74,10 @@ final class AutoCompactor {
         stopped = true;
     }
 
-    /** Parses a number of revisions. Like etcd, it reads a duration as its nanoseconds: that happens when only the mode is changed. */
+    /**
+     * Parses a number of revisions. Like etcd, it reads a duration as its nanoseconds: that happens when only the mode
+     * is changed.
+     */
     private static long revisions(String retention) {
         try {
             return Long.parseLong(retention);

@@ -13,14 +13,17 @@ import org.kvorum.command.Command;
 import org.kvorum.command.Touch;
 
 /**
- * Refuses to propose deletions that the heap cannot hold. A deletion is one revision, so all its records and events are in memory at once. A committed one that is too
- * large would end every member, and again at each start. Thread-safe.
+ * Refuses to propose deletions that the heap cannot hold. A deletion is one revision, so all its records and events are
+ * in memory at once. A committed one that is too large would end every member, and again at each start. Thread-safe.
  */
 final class Deletions {
     /** The keys of the deletions that are proposed and not applied yet. */
     private final AtomicLong running = new AtomicLong();
 
-    /** Proposes the command, if there is room for the ranges that it deletes. The keys of a lease have their room from the start. */
+    /**
+     * Proposes the command, if there is room for the ranges that it deletes. The keys of a lease have their room from
+     * the start.
+     */
     <T> CompletableFuture<T> propose(
             Command command, KvStore store, MemoryBudget memory, Supplier<CompletableFuture<T>> proposal) {
         long sum = 0;

@@ -12,7 +12,10 @@ import org.kvorum.server.state.StateFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the storage engine when a member starts: the engine that holds its data, or the configured one at the first start. */
+/**
+ * Chooses the storage engine when a member starts: the engine that holds its data, or the configured one at the first
+ * start.
+ */
 final class EngineChoice {
     private static final Logger LOG = LoggerFactory.getLogger(EngineChoice.class);
 
@@ -75,7 +78,10 @@ final class EngineChoice {
         return ofEtcd;
     }
 
-    /** Records the engine of a new member. Call it before the store is created, which would otherwise look like that of an etcd after a crash. */
+    /**
+     * Records the engine of a new member. Call it before the store is created, which would otherwise look like that of
+     * an etcd after a crash.
+     */
     void recordNew(NewFiles created) throws IOException {
         if (!recorded) {
             created.file(record.path());
@@ -83,7 +89,10 @@ final class EngineChoice {
         }
     }
 
-    /** At a restart, records the engine if that is still to do. Otherwise deletes the files of an engine switch that was interrupted. */
+    /**
+     * At a restart, records the engine if that is still to do. Otherwise deletes the files of an engine switch that was
+     * interrupted.
+     */
     void settle(StateFiles files) throws IOException {
         if (recorded) {
             deleteRemains(files);

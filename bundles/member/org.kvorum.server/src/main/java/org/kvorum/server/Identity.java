@@ -7,7 +7,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
-/** The ids of a member and its cluster. The first record of the log contains them, encoded as etcd's {@code etcdserverpb.Metadata}. */
+/**
+ * The ids of a member and its cluster. The first record of the log contains them, encoded as etcd's
+ * {@code etcdserverpb.Metadata}.
+ */
 record Identity(long memberId, long clusterId) {
     Bytes encode() {
         return new WireWriter(24)

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An environment that tracks open resources, so that a failed start can close them all. The operating system frees them only when the process ends, but an
- * embedded member fails without that and may be started again. Thread-safe.
+ * An environment that tracks open resources, so that a failed start can close them all. The operating system frees them
+ * only when the process ends, but an embedded member fails without that and may be started again. Thread-safe.
  */
 final class KeptOpen implements Environment {
     private static final Logger LOG = LoggerFactory.getLogger(KeptOpen.class);
@@ -64,8 +64,8 @@ final class KeptOpen implements Environment {
     }
 
     /**
-     * Tracks a resource and returns it. Resources are closed in the order of these calls, so track a loop before the resources that it uses. {@code close} may
-     * be called twice.
+     * Tracks a resource and returns it. Resources are closed in the order of these calls, so track a loop before the
+     * resources that it uses. {@code close} may be called twice.
      */
     <T extends AutoCloseable> T keep(T opened) {
         synchronized (open) {

@@ -48,8 +48,8 @@ record Loops(
     }
 
     /**
-     * Large reads may use half of the processors, so that they do not delay everything else. With two or three processors, they get two loops, because a single
-     * one would halve their throughput.
+     * Large reads may use half of the processors, so that they do not delay everything else. With two or three
+     * processors, they get two loops, because a single one would halve their throughput.
      */
     private static List<EventLoop> readLoops(Environment environment, Consumer<Throwable> failure) {
         int processors = environment.processors();

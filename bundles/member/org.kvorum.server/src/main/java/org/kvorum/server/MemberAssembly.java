@@ -86,8 +86,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the parts of one member and connects them. The order in the constructor matters: a part may use earlier parts at once, but later parts only through a
- * lambda or a method that reads the field when it is called.
+ * Creates the parts of one member and connects them. The order in the constructor matters: a part may use earlier parts
+ * at once, but later parts only through a lambda or a method that reads the field when it is called.
  */
 final class MemberAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
@@ -355,7 +355,9 @@ final class MemberAssembly {
         }
     }
 
-    /** Called on any thread that finds damage in the store. During the start, the exception itself refuses the start. */
+    /**
+     * Called on any thread that finds damage in the store. During the start, the exception itself refuses the start.
+     */
     private void damaged(DamagedStoreException damage) {
         if (takesPart) {
             watchdog.damaged(damage);
@@ -567,8 +569,8 @@ final class MemberAssembly {
     }
 
     /**
-     * Returns the highest cluster version to set. In the data directory of an etcd, the version stays as it is unless a higher one is configured. Otherwise that
-     * etcd could not open it again.
+     * Returns the highest cluster version to set. In the data directory of an etcd, the version stays as it is unless a
+     * higher one is configured. Otherwise that etcd could not open it again.
      */
     private ReleaseVersion maxClusterVersion() {
         var highest = options.maxClusterVersion();
@@ -590,7 +592,10 @@ final class MemberAssembly {
         return kept;
     }
 
-    /** Listens before anything else, like etcd. So another process at the same address is noticed early, and peers get an answer at once. */
+    /**
+     * Listens before anything else, like etcd. So another process at the same address is noticed early, and peers get
+     * an answer at once.
+     */
     private PeerListener listen() {
         try {
             return parts.transports()

@@ -21,7 +21,8 @@ public final class MemberStarter {
     private MemberStarter() {}
 
     /**
-     * Returns whether the member has a log from an earlier start. If so, it continues from there and needs no discovery of founders.
+     * Returns whether the member has a log from an earlier start. If so, it continues from there and needs no discovery
+     * of founders.
      *
      * @throws StartException if its directory cannot be read
      */
@@ -88,8 +89,10 @@ public final class MemberStarter {
      *
      * @param member the member
      * @param ready completes when the member has joined its cluster, or has tried that for five seconds
-     * @param reconfigure applies new settings to the running member; settings that are read only at a start have no effect
-     * @param resign transfers the leadership and declines it from then on; completes when another member leads, or none can
+     * @param reconfigure applies new settings to the running member; settings that are read only at a start have no
+     *     effect
+     * @param resign transfers the leadership and declines it from then on; completes when another member leads, or none
+     *     can
      * @param handOver the same, but blocks
      * @param stop transfers the leadership and stops the member; returns when its files are closed
      * @param abort stops the member like a crash, without a message to the others; returns when its files are closed

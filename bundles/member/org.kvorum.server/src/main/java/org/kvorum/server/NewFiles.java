@@ -51,7 +51,10 @@ final class NewFiles {
         newestFirst.clear();
     }
 
-    /** Deletes all files, which must be closed. Stops at the first failure, because a later file may depend on an earlier one. */
+    /**
+     * Deletes all files, which must be closed. Stops at the first failure, because a later file may depend on an
+     * earlier one.
+     */
     void delete() throws IOException {
         while (!newestFirst.isEmpty()) {
             newestFirst.pop().run();

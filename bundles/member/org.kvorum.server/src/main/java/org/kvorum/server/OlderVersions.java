@@ -18,9 +18,15 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.settings.ServerSettings;
 
-/** The part of a restart that depends on the cluster version. Only a cluster below this server's version has its entries read for it. */
+/**
+ * The part of a restart that depends on the cluster version. Only a cluster below this server's version has its entries
+ * read for it.
+ */
 final class OlderVersions {
-    /** The first version that keeps everything in the database. Older ones keep the members, and perhaps keys, in the snapshot file and the log. */
+    /**
+     * The first version that keeps everything in the database. Older ones keep the members, and perhaps keys, in the
+     * snapshot file and the log.
+     */
     private static final ReleaseVersion ONE_STORE = new ReleaseVersion(3, 6);
 
     private final ServerSettings options;
@@ -77,7 +83,10 @@ final class OlderVersions {
         }
     }
 
-    /** Returns the highest cluster version that an applied entry of the log has set, if it is above the current one; otherwise empty. */
+    /**
+     * Returns the highest cluster version that an applied entry of the log has set, if it is above the current one;
+     * otherwise empty.
+     */
     String versionInLog() {
         return version(membership.clusterVersion()).compareTo(highest) < 0 ? highest.toString() : "";
     }

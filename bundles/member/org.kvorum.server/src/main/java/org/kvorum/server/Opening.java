@@ -38,11 +38,11 @@ import org.kvorum.server.state.StateFiles;
 import org.kvorum.text.FileFailure;
 
 /**
- * Opens the log and the store of a member. If there is a log, the member restarts from it and ignores the {@code --initial-…} flags. Otherwise it creates a
- * cluster or joins one.
+ * Opens the log and the store of a member. If there is a log, the member restarts from it and ignores the
+ * {@code --initial-…} flags. Otherwise it creates a cluster or joins one.
  *
- * <p>A refused start changes nothing. So this class only reads existing files, the backend holds its commits, and new files are deleted again. All changes wait
- * for {@link Opened#accept}.
+ * <p>A refused start changes nothing. So this class only reads existing files, the backend holds its commits, and new
+ * files are deleted again. All changes wait for {@link Opened#accept}.
  */
 final class Opening {
     private static final String LOCK_FILE = "lock";
@@ -79,8 +79,10 @@ final class Opening {
      * @param remotes the members of an existing cluster that this member joins; otherwise empty
      * @param snapshotIndex the index of the last snapshot
      * @param ofEtcd whether an etcd has founded the data directory
-     * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the current one; otherwise empty
-     * @param accept makes the changes that the start needs. Run it after the last check that may refuse the start, and before the member takes part
+     * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above
+     *     the current one; otherwise empty
+     * @param accept makes the changes that the start needs. Run it after the last check that may refuse the start, and
+     *     before the member takes part
      */
     record Opened(
             long memberId,
@@ -123,7 +125,8 @@ final class Opening {
     /**
      * Opens the log and the store.
      *
-     * @throws StartException if that fails; after the tracked resources are closed, the caller may start again with corrected settings
+     * @throws StartException if that fails; after the tracked resources are closed, the caller may start again with
+     *     corrected settings
      */
     Opened open() {
         kept.undoBy(() -> {
@@ -162,7 +165,10 @@ final class Opening {
                 "cannot open --data-dir " + options.dataDirectory() + ": " + FileFailure.text(cause), cause);
     }
 
-    /** Syncs the parent directories too. Otherwise a power failure could remove the new directory, with the synced log and the member's votes in it. */
+    /**
+     * Syncs the parent directories too. Otherwise a power failure could remove the new directory, with the synced log
+     * and the member's votes in it.
+     */
     private void syncDirectories() throws IOException {
         disk.syncDirectory(options.memberDirectory());
         disk.syncDirectory(options.dataDirectory());
@@ -332,7 +338,10 @@ final class Opening {
                 this::accept);
     }
 
-    /** Deletes the new log. Otherwise the next start would use the founders from this log instead of the corrected flags. */
+    /**
+     * Deletes the new log. Otherwise the next start would use the founders from this log instead of the corrected
+     * flags.
+     */
     private void forgetLog() throws IOException {
         var directory = options.wal().walDirectory();
         // Keep files that the member has not written.

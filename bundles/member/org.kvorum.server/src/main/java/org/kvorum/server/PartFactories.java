@@ -15,7 +15,9 @@ import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
 
-/** The factories of the parts. All members in an OSGi framework share them; each member adds its own engine and metrics. */
+/**
+ * The factories of the parts. All members in an OSGi framework share them; each member adds its own engine and metrics.
+ */
 public record PartFactories(
         Environment environment,
         BackendFactory backends,

@@ -30,7 +30,8 @@ import org.kvorum.api.watch.WatchHubFactory;
  * @param transports the connections to other members
  * @param databases the file format of the database between members and in backups
  * @param metrics receives the metrics
- * @param engines all installed storage engines; the data may be in another one than the configured one, or move there later
+ * @param engines all installed storage engines; the data may be in another one than the configured one, or move there
+ *     later
  */
 public record Parts(
         Environment environment,

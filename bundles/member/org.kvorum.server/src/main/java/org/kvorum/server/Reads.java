@@ -22,8 +22,9 @@ import org.kvorum.command.TxnRequest;
 import org.kvorum.server.apply.Transactions;
 
 /**
- * Answers read-only requests; every read of keys by a client comes through here. A linearizable read first waits until this member has applied all entries that
- * were committed when the read arrived. Refuses everything once the member stops, because another process may change the data then. Thread-safe.
+ * Answers read-only requests; every read of keys by a client comes through here. A linearizable read first waits until
+ * this member has applied all entries that were committed when the read arrived. Refuses everything once the member
+ * stops, because another process may change the data then. Thread-safe.
  */
 final class Reads {
     /** Reads of more keys run on the read loops, smaller ones on the thread of the caller. */
@@ -31,7 +32,10 @@ final class Reads {
 
     private final MemberAssembly member;
 
-    /** The large reads of a user in one group of keys share a place in the queue, so that they do not delay those of others. */
+    /**
+     * The large reads of a user in one group of keys share a place in the queue, so that they do not delay those of
+     * others.
+     */
     private record Owner(String username, Bytes keys) {}
 
     Reads(MemberAssembly member) {
@@ -134,7 +138,10 @@ final class Reads {
         return isLocal() ? CompletableFuture.completedFuture(null) : member.unanswered.keep(member.readIndexes.read());
     }
 
-    /** Like {@link #linearizable}, but does not wait long for entries that revoke no lease. So a slow applier does not hold up renewals. */
+    /**
+     * Like {@link #linearizable}, but does not wait long for entries that revoke no lease. So a slow applier does not
+     * hold up renewals.
+     */
     CompletableFuture<Void> leasesCurrent() {
         return member.isOver() || isLocal() ? linearizable() : member.unanswered.keep(member.readIndexes.readLeases());
     }
@@ -153,7 +160,10 @@ final class Reads {
         return member.readIndexes.read().thenCompose(done -> run(keys, owner, job));
     }
 
-    /** Returns whether a linearizable read needs no waiting. Other members acknowledge writes, too, so all that is committed must be applied here. */
+    /**
+     * Returns whether a linearizable read needs no waiting. Other members acknowledge writes, too, so all that is
+     * committed must be applied here.
+     */
     private boolean isLocal() {
         var view = member.consensus.view();
         return view.decidesAlone() && view.commit() <= member.applier.appliedIndex();

@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class RecoveredLog {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredLog.class);
 
-    /** The term of the entries that add the founders. No leader has it, so a snapshot of this term is one that {@code etcdutl snapshot restore} has made. */
+    /**
+     * The term of the entries that add the founders. No leader has it, so a snapshot of this term is one that
+     * {@code etcdutl snapshot restore} has made.
+     */
     private static final long FOUNDING_TERM = 1;
 
     private static final String REMEDY =
@@ -95,14 +98,17 @@ final class RecoveredLog {
     }
 
     /**
-     * Returns whether the state of a snapshot is the result of the entries before it. That of a restored snapshot comes from a backup. That of a leader's
-     * snapshot replaces entries that are missing here or have another term.
+     * Returns whether the state of a snapshot is the result of the entries before it. That of a restored snapshot comes
+     * from a backup. That of a leader's snapshot replaces entries that are missing here or have another term.
      */
     private boolean isMadeFromEntries(WalSnapshot record) {
         return FOUNDING_TERM < record.term() && record.index() <= last() && termAt(record.index()) == record.term();
     }
 
-    /** Refuses a store whose last entry is not the one of this log: it belongs to another cluster, or to this one before a restore. */
+    /**
+     * Refuses a store whose last entry is not the one of this log: it belongs to another cluster, or to this one before
+     * a restore.
+     */
     void requireEntry(long index, long term) {
         if (term != 0 && term != termAt(index)) {
             throw new StartException("the store has applied log index " + index + " of term " + term
@@ -112,7 +118,10 @@ final class RecoveredLog {
         }
     }
 
-    /** Returns the data in the file of {@link #start()}. Takes the members from it too, because the records of etcd 3.4 lack them. */
+    /**
+     * Returns the data in the file of {@link #start()}. Takes the members from it too, because the records of etcd 3.4
+     * lack them.
+     */
     Bytes readSnapshotFile() throws IOException {
         if (start.index() == 0) {
             return Bytes.EMPTY;

@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.Set;
 import org.kvorum.text.Url;
 
-/** Compares peer URLs by their resolved addresses, so that a host name equals its IP address. May block on DNS queries. */
+/**
+ * Compares peer URLs by their resolved addresses, so that a host name equals its IP address. May block on DNS queries.
+ */
 final class ResolvedUrls {
     private ResolvedUrls() {}
 
-    /** Returns whether each URL has an equal one in the other collection: same scheme, same port and a common address. */
+    /**
+     * Returns whether each URL has an equal one in the other collection: same scheme, same port and a common address.
+     */
     static boolean same(Collection<String> left, Collection<String> right) {
         return covers(left, right) && covers(right, left);
     }

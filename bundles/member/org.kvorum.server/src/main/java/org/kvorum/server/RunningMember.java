@@ -182,7 +182,10 @@ public final class RunningMember implements Member, AutoCloseable {
         abort();
     }
 
-    /** Closes all files like {@link #close}, but does not transfer the leadership: for the other members, it looks like a crash. */
+    /**
+     * Closes all files like {@link #close}, but does not transfer the leadership: for the other members, it looks like
+     * a crash.
+     */
     void abort() {
         if (parts.closed.compareAndSet(false, true)) {
             metrics.close();

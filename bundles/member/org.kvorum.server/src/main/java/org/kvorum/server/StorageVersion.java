@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The oldest version of etcd that can start on the data directory. An etcd reads the entries after the last snapshot again, and stops at one that sets a
- * cluster version above its own. So when the cluster version falls, this takes a snapshot, and the storage version follows when that is on disk.
+ * The oldest version of etcd that can start on the data directory. An etcd reads the entries after the last snapshot
+ * again, and stops at one that sets a cluster version above its own. So when the cluster version falls, this takes a
+ * snapshot, and the storage version follows when that is on disk.
  */
 final class StorageVersion {
     private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
@@ -25,7 +26,8 @@ final class StorageVersion {
     private boolean snapshotDue;
 
     /**
-     * @param versionInLog the version before a fall whose snapshot was not taken before the member stopped; otherwise empty
+     * @param versionInLog the version before a fall whose snapshot was not taken before the member stopped; otherwise
+     *     empty
      * @param snapshot takes a snapshot, and completes on the apply loop
      */
     StorageVersion(Membership membership, String versionInLog, Supplier<CompletableFuture<Void>> snapshot) {

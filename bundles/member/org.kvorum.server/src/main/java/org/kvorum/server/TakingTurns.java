@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 
 /**
- * Runs the tasks of several owners on a few loops, one task of each owner in turn. So an owner with many tasks does not delay the others by more than one of its
- * tasks. Thread-safe.
+ * Runs the tasks of several owners on a few loops, one task of each owner in turn. So an owner with many tasks does not
+ * delay the others by more than one of its tasks. Thread-safe.
  */
 final class TakingTurns {
     private final Deque<EventLoop> idle;

@@ -9,7 +9,8 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
 
 /**
- * Tracks the pending answers of a member. A closed loop drops its tasks; {@link #end} then fails their answers, so that no caller waits forever. Thread-safe.
+ * Tracks the pending answers of a member. A closed loop drops its tasks; {@link #end} then fails their answers, so that
+ * no caller waits forever. Thread-safe.
  */
 final class Unanswered {
     private final AtomicLong questions = new AtomicLong();

@@ -8,7 +8,10 @@ import org.kvorum.command.Command;
 import org.kvorum.command.LegacyRequest;
 import org.kvorum.server.settings.ServerSettings;
 
-/** Refuses keys, users and roles of the v2 store of etcd 3.4 and 3.5, as etcd 3.6 does: this member would drop them with its next snapshot. */
+/**
+ * Refuses keys, users and roles of the v2 store of etcd 3.4 and 3.5, as etcd 3.6 does: this member would drop them with
+ * its next snapshot.
+ */
 record V2Keys(ServerSettings options, Membership membership) {
     /** The members and the cluster version are below this path. */
     private static final String CLUSTER = "/0/";

@@ -19,10 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a member can work. It gives every loop a small task again and again, some of which touch a disk, and notes those that stay undone. Health
- * checks only read the result, so they wait for nothing.
+ * Finds out whether a member can work. It gives every loop a small task again and again, some of which touch a disk,
+ * and notes those that stay undone. Health checks only read the result, so they wait for nothing.
  *
- * <p>It has a loop of its own and counts its own rounds, not the time. So a pause of the whole process is no stall. Thread-safe.
+ * <p>It has a loop of its own and counts its own rounds, not the time. So a pause of the whole process is no stall.
+ * Thread-safe.
  */
 final class Watchdog {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -74,7 +75,10 @@ final class Watchdog {
         this.patience = patience;
     }
 
-    /** Watches a loop whose tasks may take long, until the returned loop is closed. Several loops may have the same name. */
+    /**
+     * Watches a loop whose tasks may take long, until the returned loop is closed. Several loops may have the same
+     * name.
+     */
     EventLoop watch(String name, EventLoop other) {
         var key = name + " " + loops.incrementAndGet();
         watched.put(key, new Watched("the thread " + name, other, () -> {}, 1, LONG_TASK));

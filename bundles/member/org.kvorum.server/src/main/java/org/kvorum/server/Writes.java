@@ -27,13 +27,17 @@ import org.kvorum.server.log.UnattendedProposal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the limits for commands and proposes them to the consensus. The answer completes when the command is applied on this member. Thread-safe. */
+/**
+ * Checks the limits for commands and proposes them to the consensus. The answer completes when the command is applied
+ * on this member. Thread-safe.
+ */
 final class Writes implements LeaseExpiry.Log {
     private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
 
     /**
-     * Refuses requests while the applied index is further behind the commit index. The limit is high, because a follower may learn of many thousand committed
-     * entries at once. {@link Share#PROPOSALS} limits the bytes of pending proposals.
+     * Refuses requests while the applied index is further behind the commit index. The limit is high, because a
+     * follower may learn of many thousand committed entries at once. {@link Share#PROPOSALS} limits the bytes of
+     * pending proposals.
      */
     private static final long APPLY_LAG_MAX = 50_000;
 
@@ -77,7 +81,10 @@ final class Writes implements LeaseExpiry.Log {
                         command, member.state.store(), member.environment.memory(), () -> submit(command, caller));
     }
 
-    /** Starts a change of a client that is not a command, such as one of the membership, unless this member takes no writes. */
+    /**
+     * Starts a change of a client that is not a command, such as one of the membership, unless this member takes no
+     * writes.
+     */
     <T> CompletableFuture<T> unlessRefused(Supplier<CompletableFuture<T>> change) {
         var refusal = refusal();
         return refusal == null ? change.get() : refused(refusal);
@@ -99,8 +106,9 @@ final class Writes implements LeaseExpiry.Log {
     }
 
     /**
-     * Returns the caller as the log entry names it. While authentication is enabled, requests of the process itself are those of the user {@code root}, because
-     * every member, also an etcd, checks the user when it applies them. They are valid at any auth revision.
+     * Returns the caller as the log entry names it. While authentication is enabled, requests of the process itself are
+     * those of the user {@code root}, because every member, also an etcd, checks the user when it applies them. They
+     * are valid at any auth revision.
      */
     private Caller inLog(Caller caller) {
         var auth = member.state.auth();
@@ -143,7 +151,8 @@ final class Writes implements LeaseExpiry.Log {
     }
 
     /**
-     * Raises the alarm that a member has other data than its peers, which refuses writes on all members. Does not wait for the result.
+     * Raises the alarm that a member has other data than its peers, which refuses writes on all members. Does not wait
+     * for the result.
      *
      * @param id the member, 0 if it is unknown which one
      */

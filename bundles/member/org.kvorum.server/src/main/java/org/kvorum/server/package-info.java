@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a member from its parts: consensus, log, state machine and reads, each with its own loop. The distribution uses it through OSGi services, and
- * {@code org.kvorum.embed} through {@link org.kvorum.server.PlainMembers}.
+ * Assembles a member from its parts: consensus, log, state machine and reads, each with its own loop. The distribution
+ * uses it through OSGi services, and {@code org.kvorum.embed} through {@link org.kvorum.server.PlainMembers}.
  */
 // This service is registered in code, where bnd does not find it, but resolvers need the capability.
 @Capability(

@@ -28,7 +28,10 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.wal.FileWalFactory;
 
-/** Builds the data directory of an etcd with one member, like {@code etcdutl snapshot restore}: an entry that adds the member, and a snapshot of it. */
+/**
+ * Builds the data directory of an etcd with one member, like {@code etcdutl snapshot restore}: an entry that adds the
+ * member, and a snapshot of it.
+ */
 final class EtcdDirectory {
     static final long ID = 0x7a11ce0000000001L;
 

@@ -171,8 +171,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a free port below the range for outgoing connections, so that none of these can take it before the member does. Returns each port only once, because
-     * other members may be about to listen.
+     * Returns a free port below the range for outgoing connections, so that none of these can take it before the member
+     * does. Returns each port only once, because other members may be about to listen.
      */
     private static int freePort() throws IOException {
         while (true) {

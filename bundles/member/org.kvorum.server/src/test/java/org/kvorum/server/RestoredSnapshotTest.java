@@ -36,7 +36,10 @@ import org.kvorum.storage.bbolt.BboltFormat;
 import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.wal.FileWalFactory;
 
-/** Starts from a data directory like that of {@code etcdutl snapshot restore}: a log that adds the members, a snapshot record after it, and the database. */
+/**
+ * Starts from a data directory like that of {@code etcdutl snapshot restore}: a log that adds the members, a snapshot
+ * record after it, and the database.
+ */
 class RestoredSnapshotTest {
     private static final int SEGMENT_BYTES = 1 << 20;
 
@@ -83,7 +86,9 @@ class RestoredSnapshotTest {
         return new LocalCluster(directory).with("storage-engine", "xodus").with("force-new-cluster", "false");
     }
 
-    /** Creates the directory next to that of the running member. The database claims to contain the state at the index. */
+    /**
+     * Creates the directory next to that of the running member. The database claims to contain the state at the index.
+     */
     private void restoreFrom(Member member, long index) throws Exception {
         var snap = Files.createDirectories(directory.resolve("restored/member/snap"));
         try (var store = new MemoryEngine().open(new StoreOptions(directory.resolve("unused"), 1 << 20, false))) {

@@ -110,7 +110,10 @@ class SnapshotTransferTest {
                 .with("snapshot-catchup-entries", "5");
     }
 
-    /** Writes for more than two election timeouts. The leader then considers the stopped member dead, and keeps no entries for it. */
+    /**
+     * Writes for more than two election timeouts. The leader then considers the stopped member dead, and keeps no
+     * entries for it.
+     */
     private static void missed(Member leader, long lease) throws Exception {
         for (int i = 0; i < 40; i++) {
             putMany(leader, i + "/", 10, lease);

@@ -184,7 +184,9 @@ final class StoppingTest {
         }
     }
 
-    /** With an election timeout of half a minute, a leader that waited for a stopping member would stop only after that. */
+    /**
+     * With an election timeout of half a minute, a leader that waited for a stopping member would stop only after that.
+     */
     @Test
     void theLeadershipIsNotHandedToAMemberThatStopsToo() throws Exception {
         try (var cluster =

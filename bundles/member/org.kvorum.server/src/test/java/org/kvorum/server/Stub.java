@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 public final class Stub {
     private Stub() {}
 
-    /** Returns a stub with the given results by method name. Other methods return zero, {@code false} or {@code null}. */
+    /**
+     * Returns a stub with the given results by method name. Other methods return zero, {@code false} or {@code null}.
+     */
     public static <T> T of(Class<T> type, Map<String, ?> answers) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps all users and roles in memory. The rights of a user are computed at its first request after a change.
  *
- * <p>The rules are etcd's, including the cases in which a request changes nothing but increments the revision: all members of a mixed cluster must have the same
- * revision, because it is a part of every later request.
+ * <p>The rules are etcd's, including the cases in which a request changes nothing but increments the revision: all
+ * members of a mixed cluster must have the same revision, because it is a part of every later request.
  */
 final class BackendAuthStore implements AuthStore {
     private static final Logger LOG = LoggerFactory.getLogger(BackendAuthStore.class);
@@ -48,7 +48,10 @@ final class BackendAuthStore implements AuthStore {
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
     private volatile boolean enabled;
 
-    /** The revision at which each user got its password. It is not stored, so {@link #restoredRevision} stands in for earlier changes. */
+    /**
+     * The revision at which each user got its password. It is not stored, so {@link #restoredRevision} stands in for
+     * earlier changes.
+     */
     private final Map<String, Long> passwordRevisions = new ConcurrentHashMap<>();
 
     private volatile long restoredRevision;
@@ -470,7 +473,10 @@ final class BackendAuthStore implements AuthStore {
         return computed;
     }
 
-    /** Returns the keys of all permissions of a type, including {@link Permission#READ_WRITE}. Unknown types permit nothing. */
+    /**
+     * Returns the keys of all permissions of a type, including {@link Permission#READ_WRITE}. Unknown types permit
+     * nothing.
+     */
     private static KeySet keys(List<Permission> permissions, int type) {
         return KeySet.of(permissions.stream()
                 .filter(permission -> permission.type() == type || permission.type() == Permission.READ_WRITE)

@@ -10,7 +10,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * A set of keys: the union of intervals. Overlapping and adjacent intervals are merged, so that a check is one binary search.
+ * A set of keys: the union of intervals. Overlapping and adjacent intervals are merged, so that a check is one binary
+ * search.
  *
  * <pre>
  *   granted   [a ... f)   [f ... k)        [p .. q)   s          covers [c, h)?  yes
@@ -58,7 +59,10 @@ final class KeySet {
         return new KeySet(merged);
     }
 
-    /** Returns whether the set contains all keys of the interval. An empty interval is covered if the set contains its first key; etcd sometimes refuses it then. */
+    /**
+     * Returns whether the set contains all keys of the interval. An empty interval is covered if the set contains its
+     * first key; etcd sometimes refuses it then.
+     */
     boolean covers(KeyRange range) {
         int low = 0;
         int high = intervals.size();

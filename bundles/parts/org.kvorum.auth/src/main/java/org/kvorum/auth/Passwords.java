@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Hashes and verifies passwords. Bcrypt is slow on purpose, and clients log in again whenever their tokens expire. So the last correct password of each user is
- * remembered as a fast hash, with a key that never leaves the process. Thread-safe.
+ * Hashes and verifies passwords. Bcrypt is slow on purpose, and clients log in again whenever their tokens expire. So
+ * the last correct password of each user is remembered as a fast hash, with a key that never leaves the process.
+ * Thread-safe.
  */
 final class Passwords {
     private static final int SALT_BYTES = 16;

@@ -44,8 +44,9 @@ record Role(String name, List<Permission> permissions) {
     }
 
     /**
-     * Adds a permission. As in etcd, it replaces an existing one only if that is the first one of its key; otherwise a role may have two permissions for the same
-     * keys, and both count. All members of a mixed cluster must decide alike.
+     * Adds a permission. As in etcd, it replaces an existing one only if that is the first one of its key; otherwise a
+     * role may have two permissions for the same keys, and both count. All members of a mixed cluster must decide
+     * alike.
      */
     Role with(Permission added) {
         var more = new ArrayList<>(permissions);

@@ -8,7 +8,10 @@ import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
 import org.osgi.service.component.annotations.Component;
 
-/** Tokens that every member keeps in memory: 16 random letters, a dot, and the index of the login in the log. They are lost when a member restarts. */
+/**
+ * Tokens that every member keeps in memory: 16 random letters, a dot, and the index of the login in the log. They are
+ * lost when a member restarts.
+ */
 @Component
 public final class SimpleTokenProvider implements TokenProvider {
     /** Called by the framework and by the service loader. */

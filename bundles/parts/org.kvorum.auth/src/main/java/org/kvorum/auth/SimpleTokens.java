@@ -91,7 +91,10 @@ final class SimpleTokens implements Tokens {
         logins.clear();
     }
 
-    /** Every member makes the token by itself. etcd ends it with the index that was applied before the entry of the login. */
+    /**
+     * Every member makes the token by itself. etcd ends it with the index that was applied before the entry of the
+     * login.
+     */
     private static String token(String seed, long index) {
         return seed + "." + Long.toUnsignedString(index - 1);
     }

@@ -16,7 +16,10 @@ final class KeySetTest {
     private static final List<Bytes> LETTERS =
             List.of(Bytes.of((byte) 0), Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c"), Bytes.utf8("d"));
 
-    /** All keys of one to three letters: between two ends of up to two letters there is always one of them, if there is any key at all. */
+    /**
+     * All keys of one to three letters: between two ends of up to two letters there is always one of them, if there is
+     * any key at all.
+     */
     private static final List<Bytes> KEYS = keys(3);
 
     private static List<Bytes> keys(int lengthMax) {

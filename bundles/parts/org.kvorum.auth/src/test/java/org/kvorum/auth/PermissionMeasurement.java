@@ -17,7 +17,10 @@ import org.kvorum.env.sim.Simulation;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.memory.MemoryEngine;
 
-/** Measures how long it takes to check the permission of a request; started by hand. The argument is the number of key ranges that the user may use. */
+/**
+ * Measures how long it takes to check the permission of a request; started by hand. The argument is the number of key
+ * ranges that the user may use.
+ */
 final class PermissionMeasurement {
     private static final int CHECKS = 20_000_000;
     private static final int KEYS = 1_000;

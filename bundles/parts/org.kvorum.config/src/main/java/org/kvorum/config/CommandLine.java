@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The first argument that is not a flag, or
- * {@code --}, ends the flags.
+ * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The
+ * first argument that is not a flag, or {@code --}, ends the flags.
  *
  * @param given the flags in the order of their first occurrence, with their last value
  * @param rest the arguments after the flags

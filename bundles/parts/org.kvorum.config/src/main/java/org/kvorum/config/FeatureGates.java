@@ -19,7 +19,10 @@ final class FeatureGates {
 
     private FeatureGates() {}
 
-    /** Checks {@code Name=bool,…}. Expands the names for all gates of a stage; the setting of a single gate overrides them. */
+    /**
+     * Checks {@code Name=bool,…}. Expands the names for all gates of a stage; the setting of a single gate overrides
+     * them.
+     */
     static String normalize(String text) throws SettingException {
         var settings = new TreeMap<String, String>();
         for (var part : text.split(",", -1)) {

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses integers in Go's syntax: {@code 0x1F}, {@code 0b11}, {@code 0o17} and {@code 017} select a base, and {@code 1_000} has a separator. */
+/**
+ * Parses integers in Go's syntax: {@code 0x1F}, {@code 0b11}, {@code 0o17} and {@code 017} select a base, and
+ * {@code 1_000} has a separator.
+ */
 final class GoInteger {
     private static final Pattern FORM = Pattern.compile("(?<sign>[+-]?)(?:0[xX](?<hex>(?:_?[0-9a-fA-F])+)"
             + "|0[bB](?<binary>(?:_?[01])+)"

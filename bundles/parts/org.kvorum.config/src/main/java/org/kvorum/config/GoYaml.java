@@ -16,8 +16,9 @@ import org.snakeyaml.engine.v2.resolver.ScalarResolver;
 import org.snakeyaml.engine.v2.schema.Schema;
 
 /**
- * Converts YAML words without quotes like etcd's parser: by the rules of YAML 1.1, with Go's formats of numbers. Published files rely on this: {@code True},
- * {@code ~}, and {@code 8.589934592e+09}, which templates write for large numbers.
+ * Converts YAML words without quotes like etcd's parser: by the rules of YAML 1.1, with Go's formats of numbers.
+ * Published files rely on this: {@code True}, {@code ~}, and {@code 8.589934592e+09}, which templates write for large
+ * numbers.
  */
 final class GoYaml implements Schema {
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");

@@ -20,10 +20,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 
 /**
- * Manages the settings of all members in the framework, and registers them as a {@link MemberDefinition} service for each member.
+ * Manages the settings of all members in the framework, and registers them as a {@link MemberDefinition} service for
+ * each member.
  *
- * <p>The settings of the main member are framework properties, one for each flag, named {@code kvorum.config.<flag>}. {@code name} is required; missing flags
- * have their defaults. Further members can be defined while the framework runs. Thread-safe.
+ * <p>The settings of the main member are framework properties, one for each flag, named {@code kvorum.config.<flag>}.
+ * {@code name} is required; missing flags have their defaults. Further members can be defined while the framework runs.
+ * Thread-safe.
  */
 @Component(service = MemberDefinitions.class, immediate = true)
 public final class MemberDefinitions {
@@ -46,7 +48,10 @@ public final class MemberDefinitions {
         }
     }
 
-    /** Kvorum's launcher passes all settings as the member reads them. Any other host passes only some flags, with values as on a command line. */
+    /**
+     * Kvorum's launcher passes all settings as the member reads them. Any other host passes only some flags, with
+     * values as on a command line.
+     */
     private MemberSettings givenToFramework() {
         Map<String, String> given = new LinkedHashMap<>();
         for (var flag : flags.all()) {
@@ -108,7 +113,10 @@ public final class MemberDefinitions {
         return entry;
     }
 
-    /** Registers settings, which starts the member. Call this without the lock: other threads must be able to read and change settings during the start. */
+    /**
+     * Registers settings, which starts the member. Call this without the lock: other threads must be able to read and
+     * change settings during the start.
+     */
     private void register(String name, Entry entry) {
         var before = entry.current;
         ServiceRegistration<MemberDefinition> registration;
@@ -160,7 +168,8 @@ public final class MemberDefinitions {
      *
      * @param given flags with values as on a command line, with {@code name} among them; the others have their defaults
      * @return notices about the settings, for the log
-     * @throws IllegalArgumentException if they contradict each other or are out of bounds, or there is a member of that name
+     * @throws IllegalArgumentException if they contradict each other or are out of bounds, or there is a member of that
+     *     name
      */
     public List<Notice> define(Map<String, String> given) {
         var name = given.getOrDefault("name", "");
@@ -178,8 +187,8 @@ public final class MemberDefinitions {
     }
 
     /**
-     * Withdraws the settings of a member, which stops it, and returns when it has stopped. Does nothing if there is no such member. If another thread is still
-     * defining the member, that thread stops it.
+     * Withdraws the settings of a member, which stops it, and returns when it has stopped. Does nothing if there is no
+     * such member. If another thread is still defining the member, that thread stops it.
      */
     public void withdraw(String name) {
         Entry gone;
@@ -196,7 +205,8 @@ public final class MemberDefinitions {
      * Changes settings of a running member. Flags that are not given return to their values at the start of the member.
      *
      * @param overrides flags with values as on a command line
-     * @throws IllegalArgumentException if there is no such member, or a value is not well-formed; nothing has changed then
+     * @throws IllegalArgumentException if there is no such member, or a value is not well-formed; nothing has changed
+     *     then
      */
     public SettingsChange change(String name, Map<String, String> overrides) {
         Entry entry;

@@ -12,8 +12,8 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.text.FileFailure;
 
 /**
- * Reads settings with etcd's precedence: first the flag, then the environment variable, then the default. With a configuration file, only the file counts.
- * Accesses the system only through the {@link Host}.
+ * Reads settings with etcd's precedence: first the flag, then the environment variable, then the default. With a
+ * configuration file, only the file counts. Accesses the system only through the {@link Host}.
  */
 public final class SettingsReader {
     private static final String CONFIG_FILE = "config-file";

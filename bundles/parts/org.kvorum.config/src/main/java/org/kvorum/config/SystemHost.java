@@ -11,7 +11,10 @@ import java.util.Optional;
 
 /** The machine this process runs on. */
 public final class SystemHost implements Host {
-    /** An address that no network uses. Connecting a datagram socket to it sends nothing, but makes the kernel select a route. */
+    /**
+     * An address that no network uses. Connecting a datagram socket to it sends nothing, but makes the kernel select a
+     * route.
+     */
     private static final byte[] SOMEWHERE = {(byte) 192, 0, 2, 1};
 
     private static final int PORT = 9;

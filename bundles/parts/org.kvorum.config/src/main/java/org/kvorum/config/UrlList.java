@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.kvorum.text.Url;
 
-/** Lists of URLs in etcd's flags, separated by commas. A URL has a scheme, and either a host and a port, or the path of a socket. */
+/**
+ * Lists of URLs in etcd's flags, separated by commas. A URL has a scheme, and either a host and a port, or the path of
+ * a socket.
+ */
 final class UrlList {
     private UrlList() {}
 

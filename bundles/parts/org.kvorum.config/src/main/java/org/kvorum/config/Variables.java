@@ -9,7 +9,10 @@ import java.util.Map;
 final class Variables {
     private static final String PREFIX = "ETCD_";
 
-    /** Known variables that are not flags. The first is for rare processors; the second must not be read as {@code --version}. */
+    /**
+     * Known variables that are not flags. The first is for rare processors; the second must not be read as
+     * {@code --version}.
+     */
     private static final String UNSUPPORTED_ARCH = "ETCD_UNSUPPORTED_ARCH";
 
     private static final String VERSION = "ETCD_VERSION";

@@ -14,8 +14,8 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and sockets. Unknown keys are ignored. If a
- * key is repeated, the last one counts.
+ * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
+ * sockets. Unknown keys are ignored. If a key is repeated, the last one counts.
  */
 final class YamlFile {
     private YamlFile() {}
@@ -122,7 +122,10 @@ final class YamlFile {
         return String.join(",", parts);
     }
 
-    /** Returns the reason with the number of the line. The message of the exception begins with what the parser was doing. */
+    /**
+     * Returns the reason with the number of the line. The message of the exception begins with what the parser was
+     * doing.
+     */
     private static String reason(YamlEngineException failure) {
         var message = String.valueOf(failure.getMessage());
         if (!(failure instanceof MarkedYamlEngineException marked)) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads settings like etcd: from flags in Go's syntax, {@code ETCD_*} variables, or a YAML file. The launcher calls this once, before the framework runs; in
- * the framework, the result is available as a {@link org.kvorum.api.member.MemberSettings} service.
+ * Reads settings like etcd: from flags in Go's syntax, {@code ETCD_*} variables, or a YAML file. The launcher calls
+ * this once, before the framework runs; in the framework, the result is available as a
+ * {@link org.kvorum.api.member.MemberSettings} service.
  */
 // This service is registered in code, where bnd does not find it, but resolvers need the capability.
 @Capability(

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A key that is attached to a lease, as a node of the lease's linked list. A list costs the same for each key, while one set for each lease would waste
- * memory on leases with few keys.
+ * A key that is attached to a lease, as a node of the lease's linked list. A list costs the same for each key, while
+ * one set for each lease would waste memory on leases with few keys.
  */
 final class Attachment {
     final Bytes key;

@@ -4,7 +4,10 @@ package org.kvorum.lease;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A binary heap of leases, ordered by the next time to check them. Every lease stores its index, so that it can be removed fast. */
+/**
+ * A binary heap of leases, ordered by the next time to check them. Every lease stores its index, so that it can be
+ * removed fast.
+ */
 final class ExpiryHeap {
     private @Nullable Lease[] heap = new Lease[16];
     private int size;

@@ -23,7 +23,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.LeaseCheckpoint;
 
 /**
- * The leases of a member, protected by one lock. It is held only briefly, except by {@link #promote} and {@link #leases}, which visit all leases.
+ * The leases of a member, protected by one lock. It is held only briefly, except by {@link #promote} and
+ * {@link #leases}, which visit all leases.
  *
  * <p>The heap is used on the primary only. There, all other operations visit only the leases that they return.
  */
@@ -34,7 +35,10 @@ final class HeapLessor implements Lessor {
     /** The heap size of a lease, its id, and its entries in the map and in the expiry heap. */
     private static final int LEASE_BYTES = 160;
 
-    /** The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. An expiry cannot be refused, so it includes the deletion. */
+    /**
+     * The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. An
+     * expiry cannot be refused, so it includes the deletion.
+     */
     private static final int ATTACHMENT_BYTES = 104 + KvStore.DELETION_BYTES;
 
     /** The remaining time of a lease that does not expire: the longest possible duration. */
@@ -42,12 +46,18 @@ final class HeapLessor implements Lessor {
 
     private static final long CHECKPOINT_INTERVAL_SECONDS = 300;
 
-    /** From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases are revoked at once. */
+    /**
+     * From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases
+     * are revoked at once.
+     */
     private static final int SPREAD_FROM_LEASES = 1000;
 
     private static final int EXPIRIES_PER_SECOND_MAX = 750;
 
-    /** The low bits of a sort key, for the lease's index; the seconds, at most {@link #TTL_SECONDS_MAX}, take the 34 bits above. */
+    /**
+     * The low bits of a sort key, for the lease's index; the seconds, at most {@link #TTL_SECONDS_MAX}, take the 34
+     * bits above.
+     */
     private static final int PLACE_BITS = 29;
 
     private final Backend backend;

@@ -18,8 +18,9 @@ final class Lease {
     long deadlineNanos;
 
     /**
-     * The time at which the heap checks the lease again: at the deadline or before it, except for a lease that was already reported as expired. A renewal
-     * changes only the deadline. The heap notices that at the old time, so renewals do not have to reorder it.
+     * The time at which the heap checks the lease again: at the deadline or before it, except for a lease that was
+     * already reported as expired. A renewal changes only the deadline. The heap notices that at the old time, so
+     * renewals do not have to reorder it.
      */
     long lookNanos;
 

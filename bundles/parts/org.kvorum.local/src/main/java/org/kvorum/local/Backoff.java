@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Computes the pause before the next attempt. It doubles each time up to a limit, with a random part, so that callers do not retry together. Owned by one loop.
+ * Computes the pause before the next attempt. It doubles each time up to a limit, with a random part, so that callers
+ * do not retry together. Owned by one loop.
  */
 final class Backoff {
     private static final Duration FIRST = Duration.ofMillis(10);

@@ -20,7 +20,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Registers the client services of each member, and unregisters them when the member disappears. Their properties contain the name of the member. */
+/**
+ * Registers the client services of each member, and unregisters them when the member disappears. Their properties
+ * contain the name of the member.
+ */
 @Capability(
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"org.kvorum.api.client.KeyValue,org.kvorum.api.client.Watch,"

@@ -16,8 +16,9 @@ import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 
 /**
- * A lease that is renewed three times per time to live. It counts as lost when the time to live has passed since the request for the last successful renewal.
- * The leader counts from a later moment, so the client notices the loss before the lease expires. State belongs to the loop.
+ * A lease that is renewed three times per time to live. It counts as lost when the time to live has passed since the
+ * request for the last successful renewal. The leader counts from a later moment, so the client notices the loss before
+ * the lease expires. State belongs to the loop.
  */
 final class KeptLease implements HeldLease {
     private static final int RENEWALS_PER_TTL = 3;
@@ -84,8 +85,8 @@ final class KeptLease implements HeldLease {
     }
 
     /**
-     * Runs the action when a lease is lost, or at once if it already is. Unlike the callback of a future, the action can be removed: a lease may live long, and
-     * the future would keep all callbacks in memory.
+     * Runs the action when a lease is lost, or at once if it already is. Unlike the callback of a future, the action
+     * can be removed: a lease may live long, and the future would keep all callbacks in memory.
      *
      * @return removes the action
      */

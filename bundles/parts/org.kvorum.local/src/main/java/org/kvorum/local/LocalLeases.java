@@ -48,7 +48,10 @@ final class LocalLeases implements Leases {
         return result;
     }
 
-    /** Starts to renew a lease and passes it to the caller. Stops again if this object is closed, or if the caller has canceled the result. */
+    /**
+     * Starts to renew a lease and passes it to the caller. Stops again if this object is closed, or if the caller has
+     * canceled the result.
+     */
     private void keep(LeaseState granted, long askedNanos, CompletableFuture<HeldLease> result) {
         var lease = new KeptLease(this, granted, askedNanos, environment.ticker(), loop, kept::remove);
         kept.add(lease);

@@ -11,7 +11,10 @@ import org.kvorum.api.member.Member;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client services of a member in the same process. Applications without OSGi create this object themselves. Thread-safe. */
+/**
+ * The client services of a member in the same process. Applications without OSGi create this object themselves.
+ * Thread-safe.
+ */
 public final class LocalServices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalServices.class);
 
@@ -51,8 +54,9 @@ public final class LocalServices implements AutoCloseable {
     }
 
     /**
-     * Ends all watches and notifies their listeners. Stops the renewal of held leases, which then count as lost. The member continues to run. Do not call this
-     * in a callback of a future of these services: it waits for the thread that may run the callback (deadlock).
+     * Ends all watches and notifies their listeners. Stops the renewal of held leases, which then count as lost. The
+     * member continues to run. Do not call this in a callback of a future of these services: it waits for the thread
+     * that may run the callback (deadlock).
      */
     @Override
     public void close() {

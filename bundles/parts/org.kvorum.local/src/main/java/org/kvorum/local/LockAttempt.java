@@ -11,7 +11,9 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.local.queue.LockQueue;
 import org.kvorum.local.queue.Place;
 
-/** One attempt to get a lock. Attempts on one lease share a place: an attempt that is given up leaves it to the others. */
+/**
+ * One attempt to get a lock. Attempts on one lease share a place: an attempt that is given up leaves it to the others.
+ */
 final class LockAttempt {
     private final SharedPlaces places;
     private final Bytes name;

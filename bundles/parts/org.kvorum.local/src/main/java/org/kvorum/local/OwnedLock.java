@@ -46,7 +46,10 @@ final class OwnedLock implements HeldLock, WatchListener {
         var unused = CompletableFuture.anyOf(lost, released).thenRun(action);
     }
 
-    /** Stops watching the lock, because its caller has canceled the request. Does not release the place, which other attempts may still want. */
+    /**
+     * Stops watching the lock, because its caller has canceled the request. Does not release the place, which other
+     * attempts may still want.
+     */
     void forget() {
         released.complete(null);
     }

@@ -23,7 +23,10 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.local.queue.LockQueue;
 import org.kvorum.local.queue.Place;
 
-/** The places in the queues of all locks. Attempts on one lease share a place, which is deleted when the last of them gives it up. */
+/**
+ * The places in the queues of all locks. Attempts on one lease share a place, which is deleted when the last of them
+ * gives it up.
+ */
 final class SharedPlaces {
     private final Member member;
     private final LocalKeyValue keyValue;
@@ -34,7 +37,10 @@ final class SharedPlaces {
     /** The attempts that share a place or ask for it, by its key. Guarded by itself. */
     private final Map<Bytes, Party> parties = new HashMap<>();
 
-    /** The places that are being deleted, by key. A lease may enter again only afterwards, or the delete would remove its new place. */
+    /**
+     * The places that are being deleted, by key. A lease may enter again only afterwards, or the delete would remove
+     * its new place.
+     */
     private final Map<Bytes, CompletableFuture<Void>> departures = new ConcurrentHashMap<>();
 
     /** The attempts that share one place. */
@@ -69,8 +75,9 @@ final class SharedPlaces {
     }
 
     /**
-     * Completes when no other place is before this one. Gives up as soon as the result of the waiting is known. Completes on the loop, because the caller's code
-     * would stop all watches on the thread that reports the end of a key.
+     * Completes when no other place is before this one. Gives up as soon as the result of the waiting is known.
+     * Completes on the loop, because the caller's code would stop all watches on the thread that reports the end of a
+     * key.
      */
     CompletableFuture<Void> awaitTurn(Place place, CompletableFuture<?> result) {
         var turn = queue.awaitTurn(place);

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listener service and its current watch. The next watch starts after the previous one has delivered all its events, so that no revision is delivered twice
- * or by two threads. Guarded by itself; the listener is called without the lock.
+ * A listener service and its current watch. The next watch starts after the previous one has delivered all its events,
+ * so that no revision is delivered twice or by two threads. Guarded by itself; the listener is called without the lock.
  */
 final class Subscription implements WatchListener {
     private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
@@ -74,7 +74,10 @@ final class Subscription implements WatchListener {
         watching = found.watch().watch(request.from(next), this);
     }
 
-    /** Continues with another request, at the first revision that was not delivered yet. The current watch ends after a running call of the listener. */
+    /**
+     * Continues with another request, at the first revision that was not delivered yet. The current watch ends after a
+     * running call of the listener.
+     */
     void change(WatchRequest wanted, Optional<String> wantedMember) {
         synchronized (this) {
             if (wanted.from(0).equals(request.from(0)) && wantedMember.equals(member)) {

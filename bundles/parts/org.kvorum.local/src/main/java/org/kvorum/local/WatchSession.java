@@ -39,7 +39,10 @@ final class WatchSession implements Watch.Watching {
     private static final long QUEUED_BYTES_MAX = 1 << 20;
     private static final long MESSAGE_OVERHEAD_BYTES = 64;
 
-    /** How long to wait for the answer of a hub. A hub that does not answer is closed or overloaded, so the next attempt waits twice as long. */
+    /**
+     * How long to wait for the answer of a hub. A hub that does not answer is closed or overloaded, so the next attempt
+     * waits twice as long.
+     */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int PATIENCE_DOUBLINGS_MAX = 6;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the watches of all {@link WatchListener} services. Each listener receives each revision once. If its member disappears, the watch continues at another
- * member of the same cluster, or at the same one when it is back.
+ * Runs the watches of all {@link WatchListener} services. Each listener receives each revision once. If its member
+ * disappears, the watch continues at another member of the same cluster, or at the same one when it is back.
  */
 @Component(
         service = {},

@@ -13,8 +13,9 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * Watches several intervals with one watcher that spans all of them. The hub sends the events of one watcher in order, but does not synchronize several
- * watchers. With a single one, the changes of a revision stay together, and one revision is enough to continue.
+ * Watches several intervals with one watcher that spans all of them. The hub sends the events of one watcher in order,
+ * but does not synchronize several watchers. With a single one, the changes of a revision stay together, and one
+ * revision is enough to continue.
  */
 record WatchedKeys(List<KeyRange> keys, KeyRange span) {
     private static final Bytes OPEN = Bytes.of((byte) 0);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client services of a member in the same process. The OSGi framework registers them for each member. Other applications create
- * {@link org.kvorum.local.LocalServices}. Thread-safe; nothing blocks.
+ * The client services of a member in the same process. The OSGi framework registers them for each member. Other
+ * applications create {@link org.kvorum.local.LocalServices}. Thread-safe; nothing blocks.
  */
 @Export
 @Version("1.0.0")

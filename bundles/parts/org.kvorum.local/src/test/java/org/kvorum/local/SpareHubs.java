@@ -18,7 +18,10 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.watch.LoopWatchHubFactory;
 
-/** A hub that tests can replace by another real one. All hubs listen to the store from the start, because the store requires that. */
+/**
+ * A hub that tests can replace by another real one. All hubs listen to the store from the start, because the store
+ * requires that.
+ */
 final class SpareHubs implements WatchHubFactory, WatchHub {
     private static final int SPARES = 4;
 

@@ -20,18 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the records of compacted revisions, one compaction after the other, in slices on the background loop. Reads the published index to learn which
- * records to keep; no other thread waits for it.
+ * Deletes the records of compacted revisions, one compaction after the other, in slices on the background loop. Reads
+ * the published index to learn which records to keep; no other thread waits for it.
  *
- * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to tell which records to keep.
+ * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to
+ * tell which records to keep.
  */
 final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-    /** After this many slices, the next one waits until their deletions are committed, so that uncommitted deletions do not accumulate. */
+    /**
+     * After this many slices, the next one waits until their deletions are committed, so that uncommitted deletions do
+     * not accumulate.
+     */
     private static final int SLICES_AHEAD = 16;
 
-    /** How many times a compaction checks whether large answers still need its records, before it deletes them anyway. */
+    /**
+     * How many times a compaction checks whether large answers still need its records, before it deletes them anyway.
+     */
     private static final int OPEN_READS_WAITS = 300;
 
     private static final Duration OPEN_READS_PAUSE = Duration.ofMillis(100);
@@ -91,7 +97,9 @@ final class Compactor {
         unfinished.incrementAndGet();
     }
 
-    /** Starts an announced job after all earlier ones. Call it after the compaction was published; one thread at a time. */
+    /**
+     * Starts an announced job after all earlier ones. Call it after the compaction was published; one thread at a time.
+     */
     void start(Job job) {
         var before = last;
         last = job.removed;
@@ -160,7 +168,9 @@ final class Compactor {
             return looked == options.compactionBatchLimit();
         }
 
-        /** Returns whether to keep the change: it is the last one up to the revision, and not a deletion from before it. */
+        /**
+         * Returns whether to keep the change: it is the last one up to the revision, and not a deletion from before it.
+         */
         private boolean stays(KeyEntry entry, RevisionKey change) {
             return change.equals(entry.newest(job.revision)) && (!change.tombstone() || change.main() == job.revision);
         }

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
-/** A node of the index with children, in key order; child {@code i} has the keys from {@code from[i]} on (the first child has no lower limit). */
+/**
+ * A node of the index with children, in key order; child {@code i} has the keys from {@code from[i]} on (the first
+ * child has no lower limit).
+ */
 final class IndexBranch extends IndexNode {
     byte[][] from;
     IndexNode[] children;

@@ -6,11 +6,15 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Removes compacted changes from the index, a few keys in each step, so that no write waits long. Visits all keys once for each compaction; if another one
- * arrives meanwhile, it continues for another full round from the current position. Apply loop only.
+ * Removes compacted changes from the index, a few keys in each step, so that no write waits long. Visits all keys once
+ * for each compaction; if another one arrives meanwhile, it continues for another full round from the current position.
+ * Apply loop only.
  */
 final class IndexCompaction {
-    /** The cost limit of a step: each visited key costs 1, each changed one {@link #CHANGE}. A step takes well below a millisecond. */
+    /**
+     * The cost limit of a step: each visited key costs 1, each changed one {@link #CHANGE}. A step takes well below a
+     * millisecond.
+     */
     private static final int STEP = 512;
 
     private static final int CHANGE = 8;

@@ -9,12 +9,15 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A node of the index. It belongs to the edit that created it, and its keys never change once that edit is published; entries may (see {@link KeyEntry}).
+ * A node of the index. It belongs to the edit that created it, and its keys never change once that edit is published;
+ * entries may (see {@link KeyEntry}).
  *
- * <p>Every node stores the number and size of the existing keys below it, so that they are known without visiting the keys, and parts with only deleted keys are skipped.
+ * <p>Every node stores the number and size of the existing keys below it, so that they are known without visiting the
+ * keys, and parts with only deleted keys are skipped.
  *
- * <p>The keys are scattered over the heap, and reading one is the most expensive part of a search. Therefore a node stores the common prefix of its keys, and
- * the four bytes after the prefix (the head) of each key in one array. A search compares heads and usually reads only one key, the one it finds.
+ * <p>The keys are scattered over the heap, and reading one is the most expensive part of a search. Therefore a node
+ * stores the common prefix of its keys, and the four bytes after the prefix (the head) of each key in one array. A
+ * search compares heads and usually reads only one key, the one it finds.
  */
 abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     /** The maximum number of children of a branch, and of entries in a leaf. */
@@ -30,7 +33,10 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     int size;
     int live;
 
-    /** The size in bytes of the existing keys below this node, with their values. In a published node, it may include newer changes. */
+    /**
+     * The size in bytes of the existing keys below this node, with their values. In a published node, it may include
+     * newer changes.
+     */
     long liveBytes;
 
     /** The length of a prefix that all keys share; the keys may have more in common. */
@@ -92,7 +98,10 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     /** Counts the existing keys of an interval. */
     abstract int countLive(@Nullable Bytes from, @Nullable Bytes to);
 
-    /** Returns the size in bytes of the existing keys of an interval, with their values. It may include changes after the publication. */
+    /**
+     * Returns the size in bytes of the existing keys of an interval, with their values. It may include changes after
+     * the publication.
+     */
     abstract long measureLive(@Nullable Bytes from, @Nullable Bytes to);
 
     /** Returns this node if the edit may change it, otherwise a copy. */

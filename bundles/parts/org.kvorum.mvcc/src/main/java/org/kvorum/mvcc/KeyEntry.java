@@ -5,15 +5,20 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A key in the index, with its changes. The same entry belongs to several published versions of the index: a put may add its change in place, because no
- * reader of an older version requests a revision as new as that. Whether the key exists never changes in place.
+ * A key in the index, with its changes. The same entry belongs to several published versions of the index: a put may
+ * add its change in place, because no reader of an older version requests a revision as new as that. Whether the key
+ * exists never changes in place.
  *
- * <p>Most keys of a large store were written only once, or their older changes are compacted. These have a {@link KeyState}, others a {@link KeyHistory}.
+ * <p>Most keys of a large store were written only once, or their older changes are compacted. These have a
+ * {@link KeyState}, others a {@link KeyHistory}.
  */
 abstract sealed class KeyEntry permits KeyState, KeyHistory {
     static final int ARRAY_HEADER_BYTES = 16;
 
-    /** The heap size of the object itself, and of its slot in a leaf with the head of its key. With random keys, a third of each leaf is empty. */
+    /**
+     * The heap size of the object itself, and of its slot in a leaf with the head of its key. With random keys, a third
+     * of each leaf is empty.
+     */
     private static final int BYTES = 32 + 14;
 
     private final byte[] key;
@@ -50,7 +55,10 @@ abstract sealed class KeyEntry permits KeyState, KeyHistory {
     /** Returns the entry with one more change; it may be this object, changed in place. Writer only. */
     abstract KeyEntry with(KeyState change);
 
-    /** Returns the entry after a compaction at the revision: this object if nothing changes, {@code null} if nothing remains. Writer only. */
+    /**
+     * Returns the entry after a compaction at the revision: this object if nothing changes, {@code null} if nothing
+     * remains. Writer only.
+     */
     @Nullable
     abstract KeyEntry compacted(long revision);
 
@@ -63,8 +71,9 @@ abstract sealed class KeyEntry permits KeyState, KeyHistory {
     }
 
     /**
-     * Returns whether etcd's hash at the revision includes the change as one that a compaction would keep. That is the last change up to the revision, unless
-     * it is a deletion, or directly follows a deletion in the same revision. (If two generations meet in the revision, etcd checks the older one.)
+     * Returns whether etcd's hash at the revision includes the change as one that a compaction would keep. That is the
+     * last change up to the revision, unless it is a deletion, or directly follows a deletion in the same revision. (If
+     * two generations meet in the revision, etcd checks the older one.)
      */
     final boolean keeps(long revision, RevisionKey change) {
         var newest = newest(revision);

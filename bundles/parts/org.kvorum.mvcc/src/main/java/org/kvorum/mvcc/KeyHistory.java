@@ -9,21 +9,28 @@ import org.jspecify.annotations.Nullable;
  * A key with more than one change, oldest first, 8 bytes each.
  *
  * <pre>
- *   chunks:   [ header | 4 5 7t 9 12 13 ... ] [ header | 19 20t 21 ]        (7t: deleted at 7, so 9 starts a generation)
+ *   chunks:   [ header | 4 5 7t 9 12 13 ... ] [ header | 19 20t 21 ]    (7t: deleted at 7, so 9 starts a generation)
  *                                                                 ^end
  * </pre>
  *
- * A change is stored as the difference of its revision from the base of the chunk, and the {@link KeyState#subAndMark()}. Create revision and version follow from
- * the position in the generation; the header has them for the first change of the chunk.
+ * A change is stored as the difference of its revision from the base of the chunk, and the
+ * {@link KeyState#subAndMark()}. Create revision and version follow from the position in the generation; the header has
+ * them for the first change of the chunk.
  *
- * <p>The writer appends in place and then moves the end, which readers read first. A deletion, and a put after it, creates a new object with the same chunks,
- * and the old one keeps its end. Compaction creates a new object, too.
+ * <p>The writer appends in place and then moves the end, which readers read first. A deletion, and a put after it,
+ * creates a new object with the same chunks, and the old one keeps its end. Compaction creates a new object, too.
  */
 final class KeyHistory extends KeyEntry {
-    /** The maximum number of changes in a chunk. Short chunks leave little room unused, and long ones need fewer headers. */
+    /**
+     * The maximum number of changes in a chunk. Short chunks leave little room unused, and long ones need fewer
+     * headers.
+     */
     static final int CHUNK = 32;
 
-    /** The first room in each chunk after the first. A key with so many changes will get more, and each larger copy prolongs the next collections of the heap. */
+    /**
+     * The first room in each chunk after the first. A key with so many changes will get more, and each larger copy
+     * prolongs the next collections of the heap.
+     */
     private static final int LATER_ROOM = CHUNK / 4;
 
     /** The header of a chunk: the revision from which its changes are counted. */
@@ -203,7 +210,10 @@ final class KeyHistory extends KeyEntry {
         return end(number, size, change.valueBytes());
     }
 
-    /** Returns whether create revision and version of the change follow from its position. They do unless records are missing in the store. */
+    /**
+     * Returns whether create revision and version of the change follow from its position. They do unless records are
+     * missing in the store.
+     */
     private static boolean follows(KeyState change, long[] chunk, int size) {
         if (!change.isLive()) {
             return true;

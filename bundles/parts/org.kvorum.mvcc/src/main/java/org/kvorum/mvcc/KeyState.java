@@ -10,7 +10,9 @@ sealed class KeyState extends KeyEntry {
 
     private static final int TOMBSTONE = Integer.MIN_VALUE;
 
-    /** Marks a change with a lease. The lease id is only in the record, which need not be read if this bit is not set. */
+    /**
+     * Marks a change with a lease. The lease id is only in the record, which need not be read if this bit is not set.
+     */
     private static final int LEASED = 1 << 30;
 
     private final long mod;

@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The writer's side of the index: a B+tree with immutable published versions (copy-on-write). Nodes created since the last {@link #freeze()} are changed in
- * place; other nodes are copied first, together with the path to them. Another value of an existing key changes only its entry. One thread.
+ * The writer's side of the index: a B+tree with immutable published versions (copy-on-write). Nodes created since the
+ * last {@link #freeze()} are changed in place; other nodes are copied first, together with the path to them. Another
+ * value of an existing key changes only its entry. One thread.
  */
 final class KeyTree {
     /** {@link org.kvorum.api.kv.KvStore#DELETION_BYTES} is enough for keys up to this length. */
@@ -30,7 +31,10 @@ final class KeyTree {
         return bytes;
     }
 
-    /** Returns the heap that a deletion of all keys needs for their length. It copies each key to a record, to an event, and to a page of the engine. */
+    /**
+     * Returns the heap that a deletion of all keys needs for their length. It copies each key to a record, to an event,
+     * and to a page of the engine.
+     */
     long deletionBytes() {
         return 3 * longKeyBytes;
     }

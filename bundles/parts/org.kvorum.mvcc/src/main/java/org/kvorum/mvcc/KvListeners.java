@@ -6,7 +6,10 @@ import java.util.List;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvListener;
 
-/** The listeners for changes. Any thread may add and remove them, but not during a notification: the code of a removed listener may be unloaded at once. */
+/**
+ * The listeners for changes. Any thread may add and remove them, but not during a notification: the code of a removed
+ * listener may be unloaded at once.
+ */
 final class KvListeners {
     private final List<KvListener> all = new ArrayList<>();
 

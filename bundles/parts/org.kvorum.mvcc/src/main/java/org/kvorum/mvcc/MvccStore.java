@@ -104,7 +104,10 @@ final class MvccStore implements KvStore {
         }
     }
 
-    /** Returns the snapshot that matches the backend. May wait for the apply loop, so it must not be called there (deadlock). */
+    /**
+     * Returns the snapshot that matches the backend. May wait for the apply loop, so it must not be called there
+     * (deadlock).
+     */
     private PublishedState published() {
         while (switching) {
             Thread.onSpinWait();
@@ -323,8 +326,8 @@ final class MvccStore implements KvStore {
     }
 
     /**
-     * A reader with the old snapshot and the new backend finds the same records, except for compacted ones; then it reads again. The content of a revision
-     * never changes, so caches and hashes stay valid.
+     * A reader with the old snapshot and the new backend finds the same records, except for compacted ones; then it
+     * reads again. The content of a revision never changes, so caches and hashes stay valid.
      */
     @Override
     public void replaceBy(Successor successor, Runnable switchOver) {

@@ -249,7 +249,9 @@ final class RangeReads {
         return limit > 0 && rows.size() > limit ? rows.subList(0, (int) limit) : rows;
     }
 
-    /** Returns the sort order for rows that are already sorted by key; {@code null} if that order is the requested one. */
+    /**
+     * Returns the sort order for rows that are already sorted by key; {@code null} if that order is the requested one.
+     */
     private static @Nullable Comparator<KeyState> order(RangeRequest request) {
         boolean descending = request.sortOrder() == DESCENDING;
         ToLongFunction<KeyState> number =
@@ -267,8 +269,8 @@ final class RangeReads {
     }
 
     /**
-     * Returns whether etcd stops at the limit in index order. It also does so for some sort targets that would need all rows, and clients may rely on the
-     * result.
+     * Returns whether etcd stops at the limit in index order. It also does so for some sort targets that would need all
+     * rows, and clients may rely on the result.
      */
     private static boolean inIndexOrder(RangeRequest request) {
         return request.sortOrder() == NONE || (request.sortOrder() == ASCENDING && request.sortTarget() == BY_KEY);

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A cache of recently written or read records. Its ring is indexed by revision, so a record replaces the one that was in the same slot. Lock-free and
- * thread-safe.
+ * A cache of recently written or read records. Its ring is indexed by revision, so a record replaces the one that was
+ * in the same slot. Lock-free and thread-safe.
  */
 final class RecordCache {
     /** The approximate heap size of objects and array headers for each record. */
@@ -40,7 +40,10 @@ final class RecordCache {
         return slot != null && slot.main == main && slot.sub == sub ? slot.record : null;
     }
 
-    /** Keeps a record if it is offered for its slot twice in a row. Most others would be replaced before their next read, and the collector would copy them. */
+    /**
+     * Keeps a record if it is offered for its slot twice in a row. Most others would be replaced before their next
+     * read, and the collector would copy them.
+     */
     void offer(long main, int sub, Bytes record) {
         int place = place(main, sub);
         if (candidates[place] == (int) main) {

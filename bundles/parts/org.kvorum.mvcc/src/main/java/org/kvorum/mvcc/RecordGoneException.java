@@ -4,7 +4,10 @@ package org.kvorum.mvcc;
 import java.io.Serial;
 import org.kvorum.api.storage.DamagedStoreException;
 
-/** A record in the index is missing in the backend: a compaction has deleted it during the read, or the engine has lost it. */
+/**
+ * A record in the index is missing in the backend: a compaction has deleted it during the read, or the engine has lost
+ * it.
+ */
 final class RecordGoneException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -6,7 +6,10 @@ import java.util.zip.CRC32C;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
-/** Computes etcd's hash over names and values of records. Leaves out records that some members may have deleted already and others not. */
+/**
+ * Computes etcd's hash over names and values of records. Leaves out records that some members may have deleted already
+ * and others not.
+ */
 final class RecordHasher {
     private final CRC32C crc = new CRC32C();
     private final long compactRevision;
@@ -20,7 +23,8 @@ final class RecordHasher {
      *
      * @param compactRevision up to this revision, only records that a compaction keeps are included
      * @param revision the last revision to include
-     * @param anythingKept whether a compaction at {@code revision} keeps any record; called at most once. If not, all records are included, as in etcd.
+     * @param anythingKept whether a compaction at {@code revision} keeps any record; called at most once. If not, all
+     *     records are included, as in etcd.
      */
     RecordHasher(long compactRevision, long revision, BooleanSupplier anythingKept) {
         this.compactRevision = compactRevision;

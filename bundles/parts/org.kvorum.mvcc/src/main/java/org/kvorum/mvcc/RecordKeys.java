@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.RandomAccess;
 import org.kvorum.bytes.Bytes;
 
-/** The keys under which the backend has the records of some rows, in ascending order. All keys share one array, because a read may have thousands. */
+/**
+ * The keys under which the backend has the records of some rows, in ascending order. All keys share one array, because
+ * a read may have thousands.
+ */
 final class RecordKeys extends AbstractList<Bytes> implements RandomAccess {
     private static final int LENGTH = RevisionKey.LENGTH;
 
@@ -34,7 +37,10 @@ final class RecordKeys extends AbstractList<Bytes> implements RandomAccess {
         sort(0, size, new int[size / 2]);
     }
 
-    /** A merge sort, which is fast if the keys were written in their order. The JDK could sort the indexes by their rows only as objects. */
+    /**
+     * A merge sort, which is fast if the keys were written in their order. The JDK could sort the indexes by their rows
+     * only as objects.
+     */
     private void sort(int from, int to, int[] left) {
         int half = (to - from) / 2;
         if (half == 0) {

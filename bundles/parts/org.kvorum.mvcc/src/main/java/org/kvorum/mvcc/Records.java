@@ -10,14 +10,20 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
-/** The encoded pairs by revision: a cache in front of the backend. Reads are thread-safe; writes belong to the apply loop. */
+/**
+ * The encoded pairs by revision: a cache in front of the backend. Reads are thread-safe; writes belong to the apply
+ * loop.
+ */
 final class Records {
     private static final int READ_SLOTS = 1 << 16;
 
     /** Few, because a collection of the heap copies those that were written since the last one. */
     private static final int WRITTEN_SLOTS = 1 << 10;
 
-    /** Up to this number, records are read one by one and cached. For more, a search in the cache costs as much as reading the pages. */
+    /**
+     * Up to this number, records are read one by one and cached. For more, a search in the cache costs as much as
+     * reading the pages.
+     */
     private static final int FEW = 16;
 
     private final Backend backend;

@@ -25,8 +25,8 @@ final class Restorer {
     static final Bytes FINISHED_COMPACTION = Bytes.utf8("finishedCompactRev");
 
     /**
-     * The number of records that are read and sorted by key before they are added. Neighbours in the batch are neighbours in the index, which makes good use
-     * of the processor's cache.
+     * The number of records that are read and sorted by key before they are added. Neighbours in the batch are
+     * neighbours in the index, which makes good use of the processor's cache.
      */
     private static final int BATCH = 1 << 17;
 

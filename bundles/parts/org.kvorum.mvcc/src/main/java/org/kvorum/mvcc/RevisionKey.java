@@ -8,8 +8,8 @@ import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The key of a record in the backend: main revision, an underscore, sub revision; one more byte marks a deletion. As bytes it sorts in the order of the
- * changes.
+ * The key of a record in the backend: main revision, an underscore, sub revision; one more byte marks a deletion. As
+ * bytes it sorts in the order of the changes.
  *
  * @param main the revision
  * @param sub the position in the revision

@@ -7,8 +7,9 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /**
- * Keys as they were at a revision. Takes only a reference to the entry of each key, because a large response may keep millions of them for a while; each state is
- * created when it is read. So the revision must be complete: a later change in the same revision would replace the state.
+ * Keys as they were at a revision. Takes only a reference to the entry of each key, because a large response may keep
+ * millions of them for a while; each state is created when it is read. So the revision must be complete: a later change
+ * in the same revision would replace the state.
  */
 final class RowsAt extends AbstractList<KeyState> implements RandomAccess {
     private final List<KeyEntry> entries;

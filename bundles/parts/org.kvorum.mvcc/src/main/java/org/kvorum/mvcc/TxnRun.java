@@ -18,8 +18,8 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * One run of a transaction. First evaluates all guards, including those of nested transactions, on the state before. Then checks everything that could fail
- * on the chosen branches. Only after that executes the operations.
+ * One run of a transaction. First evaluates all guards, including those of nested transactions, on the state before.
+ * Then checks everything that could fail on the chosen branches. Only after that executes the operations.
  */
 final class TxnRun {
     private final Records records;
@@ -36,7 +36,10 @@ final class TxnRun {
     /** The results with pairs that are still in the store. */
     private final List<StoredPairs> stored = new ArrayList<>(0);
 
-    /** The memory that further results may use. A short transaction can read the same keys many times, so its own size is no limit. */
+    /**
+     * The memory that further results may use. A short transaction can read the same keys many times, so its own size
+     * is no limit.
+     */
     private long answerBytesLeft;
 
     private boolean answerTooLarge;
@@ -80,7 +83,10 @@ final class TxnRun {
         return new TxnRun(records, reads, before, writer, leases, wantReads, series);
     }
 
-    /** Runs the transaction; the caller closes the writer's revision. If the answer is too large, the writes are made nevertheless, as on all other members. */
+    /**
+     * Runs the transaction; the caller closes the writer's revision. If the answer is too large, the writes are made
+     * nevertheless, as on all other members.
+     */
     WriteResult run(TxnRequest txn, long answerBytesMax) {
         answerBytesLeft = answerBytesMax;
         choose(txn);
@@ -239,7 +245,10 @@ final class TxnRun {
         return new WriteResult.Txn(revisionSoFar(), succeeded, responses);
     }
 
-    /** Returns whether the answer has no room for the pairs of the next result. Then it is incomplete, and the run ends with an error. */
+    /**
+     * Returns whether the answer has no room for the pairs of the next result. Then it is incomplete, and the run ends
+     * with an error.
+     */
     private boolean dropsPairs() {
         answerTooLarge |= answerBytesLeft < 0;
         return answerTooLarge;

@@ -25,8 +25,8 @@ final class ConcurrentReadsTest {
     private final Bench bench = new Bench();
 
     /**
-     * Every transaction writes its number to all keys, and every third one deletes half of the keys first. So all values that a reader sees must have the
-     * same number.
+     * Every transaction writes its number to all keys, and every third one deletes half of the keys first. So all
+     * values that a reader sees must have the same number.
      */
     @Test
     void everyReadSeesOneRevision() throws InterruptedException, ExecutionException {

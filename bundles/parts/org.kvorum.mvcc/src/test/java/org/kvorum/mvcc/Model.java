@@ -26,7 +26,10 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
-/** A simple store that keeps all pairs of every revision in its own map. It is written from etcd's rules, independently of the real store. */
+/**
+ * A simple store that keeps all pairs of every revision in its own map. It is written from etcd's rules, independently
+ * of the real store.
+ */
 final class Model {
     /** All changes, in order. */
     final List<RevisionKey> changes = new ArrayList<>();

@@ -278,7 +278,10 @@ final class ModelTest {
             return new TxnRequest(compares, randomOps(depth, puts, deletes), randomOps(depth, puts, deletes));
         }
 
-        /** Creates operations that put no key twice. A put and a delete of the same key may both occur, if etcd accepts such a request. */
+        /**
+         * Creates operations that put no key twice. A put and a delete of the same key may both occur, if etcd accepts
+         * such a request.
+         */
         private List<RequestOp> randomOps(int depth, List<Bytes> puts, List<KeyRange> deletes) {
             var ops = new ArrayList<RequestOp>();
             for (int i = random.nextInt(8); i > 0; i--) {

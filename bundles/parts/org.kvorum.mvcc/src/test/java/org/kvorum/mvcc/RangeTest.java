@@ -18,7 +18,10 @@ import org.kvorum.command.RangeRequest;
 final class RangeTest {
     private final Bench bench = new Bench();
 
-    /** Puts the keys d b a c e at revisions 2 to 6, b again at 7, and d again at 8 and 9. Sorted by value, the keys are e d c b a. */
+    /**
+     * Puts the keys d b a c e at revisions 2 to 6, b again at 7, and d again at 8 and 9. Sorted by value, the keys are
+     * e d c b a.
+     */
     @BeforeEach
     void fill() {
         bench.leases.existing.add(7L);

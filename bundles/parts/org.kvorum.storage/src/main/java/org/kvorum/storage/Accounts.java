@@ -14,11 +14,13 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Estimates the size that etcd's database file would have, for quota and status. Each bucket is counted as full pages of records; buckets below a quarter of
- * a page share the root page. Allocated pages are counted until the next defragmentation.
+ * Estimates the size that etcd's database file would have, for quota and status. Each bucket is counted as full pages
+ * of records; buckets below a quarter of a page share the root page. Allocated pages are counted until the next
+ * defragmentation.
  *
- * <p>The counters are stored in a bucket of their own, in the same batch as the records, together with the consistent index. Another program, such as etcd, changes the
- * records and this index, but not the counters. So counters with another index than that of the store are obsolete. Protected by the engine lock.
+ * <p>The counters are stored in a bucket of their own, in the same batch as the records, together with the consistent
+ * index. Another program, such as etcd, changes the records and this index, but not the counters. So counters with
+ * another index than that of the store are obsolete. Protected by the engine lock.
  */
 final class Accounts {
     static final Bucket BUCKET = new Bucket("kvorum");
@@ -62,10 +64,11 @@ final class Accounts {
     }
 
     /**
-     * Reads the counters, or counts all records. A store that no other program writes is always counted, and must agree with its counters: the checksums of an
-     * engine do not show that records or whole buckets are missing.
+     * Reads the counters, or counts all records. A store that no other program writes is always counted, and must agree
+     * with its counters: the checksums of an engine do not show that records or whole buckets are missing.
      *
-     * @param diskBytes the size of the store on disk. If it is smaller than the allocated pages, {@code etcdutl defrag} has removed the free ones
+     * @param diskBytes the size of the store on disk. If it is smaller than the allocated pages, {@code etcdutl defrag}
+     *     has removed the free ones
      * @param shared whether etcd may have written to the store
      * @throws DamagedStoreException if the records contradict the counters
      */

@@ -10,8 +10,8 @@ import org.kvorum.bytes.Bytes;
  * The places of all records. Replaced as a whole, so that readers never see a record twice or miss one.
  *
  * <pre>
- *   older                                             newer
- *     flushing, on its way there  |  active, still written to|engine's view  |  flushing, being committed   |  active, receives new writes|  flushing, on its way there  |  active, still written to
+ *   older                                                                  newer
+ *   engine's view  |  flushing, being committed  |  active, receives new writes
  * </pre>
  *
  * <p>The sizes belong to the engine's view.

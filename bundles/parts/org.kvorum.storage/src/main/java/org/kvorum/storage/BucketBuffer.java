@@ -17,10 +17,11 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Writes to one bucket that have not reached the engine. One thread writes; any number of threads read at the same time, without locks.
+ * Writes to one bucket that have not reached the engine. One thread writes; any number of threads read at the same
+ * time, without locks.
  *
- * <p>Keys in ascending order, such as revisions, are appended to arrays (the run). All other keys go to a map of versions. Each write has a sequence number, so
- * that a reader can ignore writes after the creation of its view.
+ * <p>Keys in ascending order, such as revisions, are appended to arrays (the run). All other keys go to a map of
+ * versions. Each write has a sequence number, so that a reader can ignore writes after the creation of its view.
  *
  * <pre>
  *   writes:   5  6  3  8  6          run:    5  6  8       keys in the map are never above the
@@ -81,7 +82,9 @@ final class BucketBuffer {
         map.put(key, new Version(value, sequence, map.get(key)));
     }
 
-    /** Returns the value at the sequence number, {@link #DELETED}, or {@code null} if this buffer does not have the key. */
+    /**
+     * Returns the value at the sequence number, {@link #DELETED}, or {@code null} if this buffer does not have the key.
+     */
     @Nullable
     Bytes get(Bytes key, int upTo) {
         // the map first: it has the newer version of a key
@@ -103,7 +106,9 @@ final class BucketBuffer {
         return versions != null || (size.getAcquire() > 0 && run.keys[0].compareTo(key) <= 0);
     }
 
-    /** Returns the records of the interval at the sequence number; for equal keys, the first source has the valid one. */
+    /**
+     * Returns the records of the interval at the sequence number; for equal keys, the first source has the valid one.
+     */
     List<Source> sources(Bytes from, Bytes to, int upTo) {
         var sources = new ArrayList<Source>(2);
         var map = versions;
@@ -151,7 +156,9 @@ final class BucketBuffer {
         return prefix ^ Long.MIN_VALUE;
     }
 
-    /** The sorted writes in separate arrays: a search reads only one array of numbers, and a write allocates nothing. */
+    /**
+     * The sorted writes in separate arrays: a search reads only one array of numbers, and a write allocates nothing.
+     */
     private static final class Run {
         private final Bytes[] keys;
         private final Bytes[] values;

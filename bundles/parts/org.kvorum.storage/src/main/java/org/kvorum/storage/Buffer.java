@@ -87,7 +87,10 @@ final class Buffer {
         }
     }
 
-    /** Returns the log entries of this buffer as text, so that an operator can find the entry that the engine cannot write; empty if there are none. */
+    /**
+     * Returns the log entries of this buffer as text, so that an operator can find the entry that the engine cannot
+     * write; empty if there are none.
+     */
     String origin() {
         return firstIndex == 0 ? "" : ", at log entries " + firstIndex + " to " + lastIndex;
     }

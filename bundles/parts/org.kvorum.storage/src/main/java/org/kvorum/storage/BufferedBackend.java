@@ -24,9 +24,11 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A backend that buffers writes ({@link WriteBuffers}) and commits them to an engine in batches. Readers see both, without a lock.
+ * A backend that buffers writes ({@link WriteBuffers}) and commits them to an engine in batches. Readers see both,
+ * without a lock.
  *
- * <p>{@code engineLock} is held while the engine writes, and while a store is replaced; only tasks of the commit loop, migrations and {@link #close()} take it.
+ * <p>{@code engineLock} is held while the engine writes, and while a store is replaced; only tasks of the commit loop,
+ * migrations and {@link #close()} take it.
  */
 public final class BufferedBackend implements Backend {
     /** How long a defragmentation waits for the readers of an older state. */
@@ -48,7 +50,10 @@ public final class BufferedBackend implements Backend {
     /** Completes when all views of the engine before the current one are closed. Protected by {@code engineLock}. */
     private CompletableFuture<Void> olderViews = CompletableFuture.completedFuture(null);
 
-    /** The growth of the file by a running defragmentation. Like the temporary file of etcd, it does not count. Protected by {@code engineLock}. */
+    /**
+     * The growth of the file by a running defragmentation. Like the temporary file of etcd, it does not count.
+     * Protected by {@code engineLock}.
+     */
     private long temporaryBytes;
 
     /** Set while the backend is usable, cleared while holding {@code engineLock}. */

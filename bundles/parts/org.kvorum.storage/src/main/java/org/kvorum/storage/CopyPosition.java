@@ -13,14 +13,16 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The progress of a copy, as a position in the order of all records. Records before it are equal in both stores; records after it still have to be copied.
+ * The progress of a copy, as a position in the order of all records. Records before it are equal in both stores;
+ * records after it still have to be copied.
  *
  * <pre>
  *   alarm … key: 1 2 3 4 | 5 6 7 … kvorum, meta
  *   write to both stores ^ write to the old store only; copied later
  * </pre>
  *
- * The bucket with the consistent index is the last one, and is copied in one piece, because a store without this index is incomplete.
+ * The bucket with the consistent index is the last one, and is copied in one piece, because a store without this index
+ * is incomplete.
  */
 final class CopyPosition {
     static final int CHUNK_RECORDS_MAX = 2000;

@@ -17,7 +17,10 @@ final class Flush {
         this.accounts = accounts;
     }
 
-    /** Returns the writes of the buffer by bucket and key, then the write-behind batches, then the index and the counters. */
+    /**
+     * Returns the writes of the buffer by bucket and key, then the write-behind batches, then the index and the
+     * counters.
+     */
     static WriteBatch batch(Buffer buffer, Accounts accounts, StoreView stored) {
         var flush = new Flush(accounts);
         var applied = buffer.applied();

@@ -16,7 +16,9 @@ final class OpenStore {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** Creates the object with the caller as its first user. The store is closed on the loop, because that may block. */
+    /**
+     * Creates the object with the caller as its first user. The store is closed on the loop, because that may block.
+     */
     OpenStore(Store store, EventLoop closer) {
         this.store = store;
         this.closer = closer;
@@ -49,7 +51,9 @@ final class OpenStore {
         }
     }
 
-    /** Returns the bytes used on disk, 0 after the store is closed. Thread-safe, also for callers that are not users. */
+    /**
+     * Returns the bytes used on disk, 0 after the store is closed. Thread-safe, also for callers that are not users.
+     */
     synchronized long diskBytes() {
         return closing.get() ? 0 : store.diskBytes();
     }

@@ -14,7 +14,10 @@ import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
-/** Reports all damage that a store, its views and their cursors throw. So no reader can hide it by handling the exception. */
+/**
+ * Reports all damage that a store, its views and their cursors throw. So no reader can hide it by handling the
+ * exception.
+ */
 final class ReportingStore implements Store {
     private final Store store;
     private final UnaryOperator<DamagedStoreException> report;

@@ -6,7 +6,8 @@ import org.kvorum.api.storage.Store;
 /**
  * The size of etcd's database file with the records of the engine.
  *
- * @param keyBytes the size of the records in the bucket {@code key}; 0 if their pages are known, and included in the others
+ * @param keyBytes the size of the records in the bucket {@code key}; 0 if their pages are known, and included in the
+ *     others
  * @param otherPages the pages of all other buckets and of the file itself
  * @param allocatedPages all pages of the file, including free ones
  */

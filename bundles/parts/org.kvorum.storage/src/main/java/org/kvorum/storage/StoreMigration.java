@@ -14,8 +14,9 @@ import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.WriteBatch;
 
 /**
- * Copies a store in pieces between commits, and applies each commit to the records that are copied already. No queue is needed: records after the current
- * position are read later from a fresh view. The copy reaches the end because copying is faster than writing.
+ * Copies a store in pieces between commits, and applies each commit to the records that are copied already. No queue is
+ * needed: records after the current position are read later from a fresh view. The copy reaches the end because copying
+ * is faster than writing.
  *
  * <p>The state is protected by the engine lock.
  */

@@ -12,10 +12,11 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The two buffers of a backend, and the decision when to commit them: one buffer receives writes while the other is written to the engine. If a commit takes
- * longer than filling a buffer, that buffer grows; there is never a third one.
+ * The two buffers of a backend, and the decision when to commit them: one buffer receives writes while the other is
+ * written to the engine. If a commit takes longer than filling a buffer, that buffer grows; there is never a third one.
  *
- * <p>Thread-safe. Readers take {@link #state()} without a lock; everything else holds the lock of this object only briefly.
+ * <p>Thread-safe. Readers take {@link #state()} without a lock; everything else holds the lock of this object only
+ * briefly.
  */
 final class WriteBuffers {
     private static final int KEYS_EXPECTED_MAX = 1 << 17;
@@ -129,7 +130,10 @@ final class WriteBuffers {
         }
     }
 
-    /** Starts a commit of the active buffer if one is wanted and possible. Otherwise the end of the entry, or of the running commit, calls this again. */
+    /**
+     * Starts a commit of the active buffer if one is wanted and possible. Otherwise the end of the entry, or of the
+     * running commit, calls this again.
+     */
     private void sealIfWanted() {
         if (!commitWanted || held || state.flushing() != null || unusable != null) {
             return;
@@ -167,7 +171,10 @@ final class WriteBuffers {
         return old;
     }
 
-    /** Continues with a store of the same content: writes that are not committed yet go there. Returns the old view, to be released. */
+    /**
+     * Continues with a store of the same content: writes that are not committed yet go there. Returns the old view, to
+     * be released.
+     */
     synchronized EngineView continueWith(EngineView view, Sizes sizes) {
         var old = state.engine();
         state = new BackendState(state.active(), state.flushing(), view, sizes);
@@ -185,7 +192,10 @@ final class WriteBuffers {
         return old;
     }
 
-    /** Prepares a last commit, unless the last log entry is incomplete: then the log must replay it, with all entries in the same buffer. */
+    /**
+     * Prepares a last commit, unless the last log entry is incomplete: then the log must replay it, with all entries in
+     * the same buffer.
+     */
     synchronized void sealRest() {
         var active = state.active();
         if (!held && !active.isEmpty() && (!logKnown || active.atBoundary())) {
@@ -216,7 +226,10 @@ final class WriteBuffers {
         return unusable == null;
     }
 
-    /** Throws the reason if the backend cannot be used. Except for damage, each caller gets a new exception with its own stack trace. */
+    /**
+     * Throws the reason if the backend cannot be used. Except for damage, each caller gets a new exception with its own
+     * stack trace.
+     */
     void checkUsable() {
         var reason = unusable;
         if (reason instanceof DamagedStoreException) {

@@ -17,7 +17,8 @@ import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.storage.xodus.XodusEngine;
 
 /**
- * Measures CPU and memory of the backend; to be started by hand. Arguments: the engine, a directory, the number of records, and the cache size in megabytes.
+ * Measures CPU and memory of the backend; to be started by hand. Arguments: the engine, a directory, the number of
+ * records, and the cache size in megabytes.
  */
 final class BackendMeasurement {
     private static final OperatingSystemMXBean SYSTEM =

@@ -6,7 +6,10 @@ import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 
-/** Passes calls to the member, and reports its exceptions as failures of the member. Otherwise the event loop would only log them. */
+/**
+ * Passes calls to the member, and reports its exceptions as failures of the member. Otherwise the event loop would only
+ * log them.
+ */
 final class GuardedHandler implements PeerHandler {
     private final PeerHandler member;
 

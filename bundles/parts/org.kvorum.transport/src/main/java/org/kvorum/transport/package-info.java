@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * etcd's peer protocol over Netty. Each member dials two streams to each other member and reads from them; single requests replace a stream that is not
- * connected.
+ * etcd's peer protocol over Netty. Each member dials two streams to each other member and reads from them; single
+ * requests replace a stream that is not connected.
  *
  * <pre>
  * codec   frames of the two streams, pure

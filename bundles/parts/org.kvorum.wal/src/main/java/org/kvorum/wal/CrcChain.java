@@ -6,8 +6,9 @@ import java.util.zip.CRC32C;
 /**
  * The CRC-32C that is chained through the records of a log.
  *
- * <p>The JDK's implementation always starts at zero. Combining its results takes 180 ns for a record of 300 bytes, while the checksum itself takes 25 ns.
- * Instead, this class first feeds the four bytes that lead to the wanted start value.
+ * <p>The JDK's implementation always starts at zero. Combining its results takes 180 ns for a record of 300 bytes,
+ * while the checksum itself takes 25 ns. Instead, this class first feeds the four bytes that lead to the wanted start
+ * value.
  */
 final class CrcChain {
     /** The reversed Castagnoli polynomial. */

@@ -11,8 +11,9 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.wal.WalOptions;
 
 /**
- * Deletes segments, and frees their space later, in steps. A file system that reports free blocks to the disk (the mount option {@code discard}) delays all
- * syncs meanwhile, for a whole segment by some 50 ms. A deleted file keeps its blocks as long as it is open. Thread-safe.
+ * Deletes segments, and frees their space later, in steps. A file system that reports free blocks to the disk (the
+ * mount option {@code discard}) delays all syncs meanwhile, for a whole segment by some 50 ms. A deleted file keeps its
+ * blocks as long as it is open. Thread-safe.
  */
 final class DeletedSegments implements Closeable {
     static final int STEPS = 16;

@@ -184,7 +184,8 @@ final class FileWal implements Wal {
     }
 
     /**
-     * Closes the segment and starts the next one. The new file gets its final name when its first records are durable, so no segment is ever without them.
+     * Closes the segment and starts the next one. The new file gets its final name when its first records are durable,
+     * so no segment is ever without them.
      */
     private void cut() throws IOException {
         tail.trim();

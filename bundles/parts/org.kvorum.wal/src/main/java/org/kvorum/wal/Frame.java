@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.wal;
 
-/** The length field before each record: the low 56 bits have the record's length, the top byte has a flag and the number of padding bytes. */
+/**
+ * The length field before each record: the low 56 bits have the record's length, the top byte has a flag and the number
+ * of padding bytes.
+ */
 final class Frame {
     /** The size of the length field. The length of every frame is a multiple of it. */
     static final int LENGTH_BYTES = 8;

@@ -16,11 +16,14 @@ import org.kvorum.raft.RaftCodec;
 /**
  * The content of a log, collected from its records.
  *
- * <p>The checksum of a record does not include its type. Therefore each record is also checked by the rules of its type, so that a damaged type is not
- * mistaken for another one.
+ * <p>The checksum of a record does not include its type. Therefore each record is also checked by the rules of its
+ * type, so that a damaged type is not mistaken for another one.
  */
 final class LogContent {
-    /** No cluster has this many elections, while nearly all member ids are greater. So a member id in this place is detected. */
+    /**
+     * No cluster has this many elections, while nearly all member ids are greater. So a member id in this place is
+     * detected.
+     */
     private static final long TERM_MAX = 1L << 48;
 
     private static final int HARD_STATE_FIELDS = 3;

@@ -20,9 +20,10 @@ import org.kvorum.bytes.Bytes;
 /**
  * Reads the records of consecutive segments and checks them.
  *
- * <p>An invalid record is either incomplete or damaged. It is incomplete if the write was interrupted before it was acknowledged; reading ends there. This is
- * possible only in the last segment, and only if the file ends within the record, or if a whole sector of the record is zero and no later record shows that it
- * was synced ({@link #checkRest}). Everything else, even a single wrong byte, is damage and causes a {@link WalException}.
+ * <p>An invalid record is either incomplete or damaged. It is incomplete if the write was interrupted before it was
+ * acknowledged; reading ends there. This is possible only in the last segment, and only if the file ends within the
+ * record, or if a whole sector of the record is zero and no later record shows that it was synced ({@link #checkRest}).
+ * Everything else, even a single wrong byte, is damage and causes a {@link WalException}.
  */
 final class LogReader implements Closeable {
     static final String REMEDY = "restore the file from a copy, or remove this member from the cluster and add it again"
@@ -33,7 +34,10 @@ final class LogReader implements Closeable {
     private static final int WINDOW_BYTES = 1 << 20;
     private static final byte[] ZEROS = new byte[4096];
 
-    /** After a window of zeros, only one sector is read at this distance. Reading all of the unused rest of a segment would delay each start by up to 130 ms. */
+    /**
+     * After a window of zeros, only one sector is read at this distance. Reading all of the unused rest of a segment
+     * would delay each start by up to 130 ms.
+     */
     private static final int PROBE_BYTES = 256 << 10;
 
     private final Disk disk;
@@ -103,8 +107,9 @@ final class LogReader implements Closeable {
     }
 
     /**
-     * Checks that the rest of the last segment, after the last valid record, can be what a power failure has left of unsynced writes. Their sectors reach the
-     * disk in any order, so valid records may follow a gap, but only those of one {@link SyncWindow}.
+     * Checks that the rest of the last segment, after the last valid record, can be what a power failure has left of
+     * unsynced writes. Their sectors reach the disk in any order, so valid records may follow a gap, but only those of
+     * one {@link SyncWindow}.
      */
     void checkRest() throws IOException {
         var in = Objects.requireNonNull(file);
@@ -142,7 +147,10 @@ final class LogReader implements Closeable {
         return sound ? Frame.LENGTH_BYTES + recordBytes + (-recordBytes & (Frame.LENGTH_BYTES - 1)) : -1;
     }
 
-    /** Returns the first position where a frame could start and that is not all zeros; the size of the file if there is none. */
+    /**
+     * Returns the first position where a frame could start and that is not all zeros; the size of the file if there is
+     * none.
+     */
     private long firstNonZero(DiskFile in, long from) throws IOException {
         for (long at = from; at < fileBytes; at += ZEROS.length) {
             if (at - from == WINDOW_BYTES && samplesAreZero(in, at)) {
@@ -158,7 +166,10 @@ final class LogReader implements Closeable {
         return fileBytes;
     }
 
-    /** Reads sectors from the end of the file back to the position. In the other direction, the system would read ahead all that lies between them. */
+    /**
+     * Reads sectors from the end of the file back to the position. In the other direction, the system would read ahead
+     * all that lies between them.
+     */
     private boolean samplesAreZero(DiskFile in, long from) throws IOException {
         for (long at = fileBytes - Frame.SECTOR_BYTES; at >= from; at -= PROBE_BYTES) {
             if (!isZero(in, at, at + Frame.SECTOR_BYTES)) {
@@ -248,7 +259,9 @@ final class LogReader implements Closeable {
         return true;
     }
 
-    /** Continues the chain of checksums. A record of type CRC restarts the chain, and must match the value before it. */
+    /**
+     * Continues the chain of checksums. A record of type CRC restarts the chain, and must match the value before it.
+     */
     private boolean checkCrc() {
         if (header.type == RecordType.CRC) {
             boolean fits = header.dataLength == 0 && (crc.value() == 0 || crc.value() == header.crc);

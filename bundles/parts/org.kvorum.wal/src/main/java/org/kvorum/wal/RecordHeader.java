@@ -2,8 +2,8 @@
 package org.kvorum.wal;
 
 /**
- * The bytes of a {@code walpb.Record} before its data. They contain the record's length a second time, which tells a damaged length from an incomplete
- * record.
+ * The bytes of a {@code walpb.Record} before its data. They contain the record's length a second time, which tells a
+ * damaged length from an incomplete record.
  */
 final class RecordHeader {
     /** The maximum size of type, checksum and data length, with their tags. */
@@ -31,7 +31,9 @@ final class RecordHeader {
 
     int dataLength;
 
-    /** Reads the header of a record of {@code recordBytes}, which starts at {@code from}. The array ends at {@code to}. */
+    /**
+     * Reads the header of a record of {@code recordBytes}, which starts at {@code from}. The array ends at {@code to}.
+     */
     Verdict read(byte[] bytes, int from, int to, long recordBytes) {
         array = bytes;
         position = from;
@@ -56,7 +58,10 @@ final class RecordHeader {
         return Verdict.SOUND;
     }
 
-    /** Reads a number after its tag. Returns -1 for a different tag, and sets the position after the end if the bytes are incomplete. */
+    /**
+     * Reads a number after its tag. Returns -1 for a different tag, and sets the position after the end if the bytes
+     * are incomplete.
+     */
     private long field(int tag) {
         if (position >= end) {
             position = end + 1;

@@ -14,8 +14,9 @@ import org.kvorum.api.wal.WalOptions;
 /**
  * The segment that is being written.
  *
- * <p>Its length is set in advance, so that a sync need not write it. Its blocks are allocated in steps, by writing zeros after the frames shortly before they
- * are needed. Zeros for the whole segment at once would delay the first start and the syncs of other processes.
+ * <p>Its length is set in advance, so that a sync need not write it. Its blocks are allocated in steps, by writing
+ * zeros after the frames shortly before they are needed. Zeros for the whole segment at once would delay the first
+ * start and the syncs of other processes.
  */
 final class Segment implements Closeable {
     private static final int STEP_BYTES = 1 << 20;
@@ -68,7 +69,10 @@ final class Segment implements Closeable {
         return segment;
     }
 
-    /** At the first call, cuts off the content after the position, durably after the next {@link #sync}. Call it before the first write. */
+    /**
+     * At the first call, cuts off the content after the position, durably after the next {@link #sync}. Call it before
+     * the first write.
+     */
     void prepare() throws IOException {
         if (beforeCut != null) {
             beforeCut.run();

@@ -9,7 +9,10 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.wal.WalException;
 
-/** The locks on the segments in use, oldest first. A purge deletes only unlocked segments, and a second member cannot start on the same directory. */
+/**
+ * The locks on the segments in use, oldest first. A purge deletes only unlocked segments, and a second member cannot
+ * start on the same directory.
+ */
 final class SegmentLocks {
     private final Disk disk;
     private final Path directory;

@@ -2,8 +2,8 @@
 package org.kvorum.wal;
 
 /**
- * The records between two syncs. Both etcd and {@link FileWal} sync an entry at the latest with the next hard state. So a record after these two proves that
- * everything before the entry was on disk, and a gap there is damage.
+ * The records between two syncs. Both etcd and {@link FileWal} sync an entry at the latest with the next hard state. So
+ * a record after these two proves that everything before the entry was on disk, and a gap there is damage.
  */
 final class SyncWindow {
     private boolean hasEntry;

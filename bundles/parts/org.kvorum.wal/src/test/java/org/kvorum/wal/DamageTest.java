@@ -17,7 +17,9 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 
-/** Damages every byte of the last records: each time, either all acknowledged data is there, or the log refuses to open. */
+/**
+ * Damages every byte of the last records: each time, either all acknowledged data is there, or the log refuses to open.
+ */
 final class DamageTest {
     private static final Path SEGMENT = LogFixture.WAL.resolve("0000000000000000-0000000000000000.wal");
     /** Member ids are hashes; a small number could be mistaken for a term. */
@@ -137,7 +139,10 @@ final class DamageTest {
         }
     }
 
-    /** After a power failure during a write, any of its sectors may be missing, but everything synced before must be there. */
+    /**
+     * After a power failure during a write, any of its sectors may be missing, but everything synced before must be
+     * there.
+     */
     @Test
     void everyTornLastWriteIsCutOffAndTheRestIsKept() throws IOException {
         for (int batch = 0; batch + 1 < ends.size(); batch++) {

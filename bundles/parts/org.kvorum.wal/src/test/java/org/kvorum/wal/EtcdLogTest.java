@@ -16,7 +16,10 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.RaftCodec;
 
-/** A log written by etcd 3.5.30: one member, 35 puts, a snapshot every 20 entries, one restart. The zeros after the last record are omitted. */
+/**
+ * A log written by etcd 3.5.30: one member, 35 puts, a snapshot every 20 entries, one restart. The zeros after the last
+ * record are omitted.
+ */
 final class EtcdLogTest {
     private static final String SEGMENT = "0000000000000000-0000000000000000.wal";
     private static final String SNAPSHOT = "0000000000000002-0000000000000015.snap";

@@ -10,9 +10,10 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 
 /**
- * Sends missed events to lagging watchers, in passes of limited size. Watchers that miss only recent changes are served from memory, all in one pass. The others
- * share a sweep over the history in the store: it moves to higher revisions and serves every watcher on its way. When there is none left above, it starts again at
- * the lowest one. So a new lagging watcher neither delays the others nor needs a sweep of its own.
+ * Sends missed events to lagging watchers, in passes of limited size. Watchers that miss only recent changes are served
+ * from memory, all in one pass. The others share a sweep over the history in the store: it moves to higher revisions
+ * and serves every watcher on its way. When there is none left above, it starts again at the lowest one. So a new
+ * lagging watcher neither delays the others nor needs a sweep of its own.
  *
  * <pre>
  *   compacted |      store's history        |  recent changes  | live
@@ -100,7 +101,10 @@ final class CatchUp {
         serve(far, history.events(), last, processed);
     }
 
-    /** Adapts the number of events in a pass: large values must not fill the memory, and small ones should not need many passes. */
+    /**
+     * Adapts the number of events in a pass: large values must not fill the memory, and small ones should not need many
+     * passes.
+     */
     private void adaptTo(List<KvEvent> events) {
         long bytes = 0;
         for (var event : events) {

@@ -8,8 +8,8 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvListener;
 
 /**
- * The queue of changes from the apply loop to the hub's loop. Its size is limited; further changes are dropped. The hub then sees a gap in the revisions and
- * reads it from the store. While there is no stream, all changes are dropped.
+ * The queue of changes from the apply loop to the hub's loop. Its size is limited; further changes are dropped. The hub
+ * then sees a gap in the revisions and reads it from the store. While there is no stream, all changes are dropped.
  */
 final class ChangeFeed implements KvListener {
     private final HubLimits limits;

@@ -111,7 +111,10 @@ final class HubStream implements WatchStream {
         return (long) WATCHER_BYTES + range.key().length() + range.rangeEnd().length();
     }
 
-    /** Passes a request of the client to the loop. Ends the stream if its requests arrive faster than they are handled, and there is no memory for them. */
+    /**
+     * Passes a request of the client to the loop. Ends the stream if its requests arrive faster than they are handled,
+     * and there is no memory for them.
+     */
     private void enqueue(Runnable request) {
         if (closed) {
             return;

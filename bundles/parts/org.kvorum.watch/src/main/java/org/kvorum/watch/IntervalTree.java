@@ -7,8 +7,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * Finds the watchers of a key by their intervals. This is a search tree over the starts of the intervals. Each node stores the furthest end below it, so that a
- * search skips branches that end before the key.
+ * Finds the watchers of a key by their intervals. This is a search tree over the starts of the intervals. Each node
+ * stores the furthest end below it, so that a search skips branches that end before the key.
  *
  * <pre>
  *              [g, t) furthest t            watchers of "h"?  [g, t); perhaps left, as "k" is after "h";
@@ -18,7 +18,8 @@ import org.kvorum.command.KeyRange;
  *      [b, k) furthest k      [o, p) furthest p
  * </pre>
  *
- * <p>The tree is balanced by random numbers (a treap): each node has one, and no node is above a node with a greater number.
+ * <p>The tree is balanced by random numbers (a treap): each node has one, and no node is above a node with a greater
+ * number.
  */
 final class IntervalTree {
     private final RandomGenerator random;

@@ -28,9 +28,10 @@ import org.kvorum.command.KeyRange;
 /**
  * All watchers of a member, on one loop.
  *
- * <p>The feed delivers the store's changes in order. All synced watchers have received their events up to the revision {@link #processed}. A watcher is
- * lagging if its stream is not ready, or if it starts in the past. A lagging watcher has its own next revision; {@link CatchUp} sends it the missed events
- * from the recent changes or from the store, between slices of the live feed. So a slow stream does not delay others and needs almost no memory.
+ * <p>The feed delivers the store's changes in order. All synced watchers have received their events up to the revision
+ * {@link #processed}. A watcher is lagging if its stream is not ready, or if it starts in the past. A lagging watcher
+ * has its own next revision; {@link CatchUp} sends it the missed events from the recent changes or from the store,
+ * between slices of the live feed. So a slow stream does not delay others and needs almost no memory.
  */
 final class LoopWatchHub implements WatchHub {
     private static final int SLICE_CHANGES_MAX = 128;
@@ -353,8 +354,8 @@ final class LoopWatchHub implements WatchHub {
     }
 
     /**
-     * Answers progress requests. An answer must not be older than a revision that the client may have read, so it waits until the feed has reached that
-     * revision.
+     * Answers progress requests. An answer must not be older than a revision that the client may have read, so it waits
+     * until the feed has reached that revision.
      */
     private void answerProgressRequests() {
         for (var first = progressRequests.peek();

@@ -7,11 +7,14 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
 
-/** Matches the events of one round with the watchers. Reused for every round; the results are stored in the watchers. */
+/**
+ * Matches the events of one round with the watchers. Reused for every round; the results are stored in the watchers.
+ */
 final class Matching {
     /**
-     * The most selections of a round beyond one for each event. Watchers of different intervals share none, so they could need one for each watcher and event.
-     * Above the limit, the events of a watcher are only selected when they are sent.
+     * The most selections of a round beyond one for each event. Watchers of different intervals share none, so they
+     * could need one for each watcher and event. Above the limit, the events of a watcher are only selected when they
+     * are sent.
      */
     private static final int SELECTIONS_MAX = 100_000;
 

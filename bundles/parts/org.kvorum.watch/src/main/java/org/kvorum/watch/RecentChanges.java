@@ -6,7 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvEvent;
 
-/** The latest revisions without gaps. A stream that was slow for a short time catches up from here, without reading the store. */
+/**
+ * The latest revisions without gaps. A stream that was slow for a short time catches up from here, without reading the
+ * store.
+ */
 final class RecentChanges {
     private final long bytesMax;
     private final @Nullable Change[] ring;
@@ -48,7 +51,10 @@ final class RecentChanges {
         end = first;
     }
 
-    /** Returns the changes from a revision on, which must be in memory. Returns complete revisions and stops after about {@code eventsMax}. */
+    /**
+     * Returns the changes from a revision on, which must be in memory. Returns complete revisions and stops after about
+     * {@code eventsMax}.
+     */
     List<KvEvent> eventsFrom(long revision, int eventsMax) {
         assert first <= revision : "not here any more";
         var events = new ArrayList<KvEvent>();

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.watch.WatchMessage;
 
 /**
- * A list of events from a set, as a node of a tree with an empty root. Adding the same events returns the same object, so that watchers of the same events
- * share one list and one encoding.
+ * A list of events from a set, as a node of a tree with an empty root. Adding the same events returns the same object,
+ * so that watchers of the same events share one list and one encoding.
  */
 final class Selection {
 

@@ -53,7 +53,10 @@ final class RecordingSink implements WatchSink {
         return fresh;
     }
 
-    /** Returns a line such as {@code 5@12 put a=1 (0) del b (1)}: watcher, header revision, events with the previous values. */
+    /**
+     * Returns a line such as {@code 5@12 put a=1 (0) del b (1)}: watcher, header revision, events with the previous
+     * values.
+     */
     private static String shorten(WatchMessage message) {
         var line = new StringBuilder().append(message.watchId()).append('@').append(message.revision());
         if (message.created()) {

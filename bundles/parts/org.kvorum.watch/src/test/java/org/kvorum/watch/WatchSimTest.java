@@ -21,7 +21,10 @@ import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
-/** Streams of changing speed, writes, compactions and jumps in random order: every watcher must see its complete part of the history, exactly once. */
+/**
+ * Streams of changing speed, writes, compactions and jumps in random order: every watcher must see its complete part of
+ * the history, exactly once.
+ */
 final class WatchSimTest {
     private static final Duration BUDGET = Duration.ofSeconds(6);
     private static final int SEEDS = 400;

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists everything that other code can call or implement, one member per line. The order does not depend on the order in the source files. */
+/**
+ * Lists everything that other code can call or implement, one member per line. The order does not depend on the order
+ * in the source files.
+ */
 final class ApiText {
     /** The methods that every record has. */
     private static final Set<String> GIVEN = Set.of("equals", "hashCode", "toString");

@@ -10,9 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.Environment;
 
 /**
- * Until there is a release to compare with, this test makes every change of the ports visible as a change of a text file.
+ * Until there is a release to compare with, this test makes every change of the ports visible as a change of a text
+ * file.
  *
- * <p>{@code -Dkvorum.rewrite} writes the current state; check the diff, and the versions of the packages, before you commit it.
+ * <p>{@code -Dkvorum.rewrite} writes the current state; check the diff, and the versions of the packages, before you
+ * commit it.
  */
 final class ApiTextTest {
     private static final Bundle API = Bundle.named("org.kvorum.api");

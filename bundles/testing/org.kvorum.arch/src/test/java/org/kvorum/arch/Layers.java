@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks the layers of the picture in README.md. Each folder of {@code bundles/} is a layer. A bundle may use the layers below its own, but no other bundle
- * of the same layer.
+ * Checks the layers of the picture in README.md. Each folder of {@code bundles/} is a layer. A bundle may use the
+ * layers below its own, but no other bundle of the same layer.
  *
  * @param layers the layer of each bundle
  */
@@ -16,7 +16,10 @@ record Layers(Map<String, String> layers) {
     /** From top to bottom. */
     static final List<String> ORDER = List.of("testing", "tools", "edge", "member", "parts", "ports", "core", "base");
 
-    /** An additional layer for libraries that are not bundles themselves. Each one may be used only by the bundles that need it. */
+    /**
+     * An additional layer for libraries that are not bundles themselves. Each one may be used only by the bundles that
+     * need it.
+     */
     static final String WRAPS = "wraps";
 
     private static final Map<String, Set<String>> USERS_OF_WRAPS = Map.of(

@@ -12,10 +12,11 @@ import java.util.regex.Pattern;
 /**
  * A Java file, reduced to the packages that it uses.
  *
- * <p>This reads the sources and not the class files, because sources exist before the compilation, and because the compiler copies constants and removes some
- * annotations.
+ * <p>This reads the sources and not the class files, because sources exist before the compilation, and because the
+ * compiler copies constants and removes some annotations.
  *
- * @param code the text without comments and literals, so that links in the Javadoc and log messages do not count as uses
+ * @param code the text without comments and literals, so that links in the Javadoc and log messages do not count as
+ *     uses
  */
 record SourceFile(Path path, String code) {
     private static final Pattern NOISE = Pattern.compile("\"\"\"(?s:.*?)\"\"\""

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * The JUnit extension of {@link KvorumTest}. It stores each cluster in the JUnit context that started it, where nested contexts find it; it has no state of
- * its own.
+ * The JUnit extension of {@link KvorumTest}. It stores each cluster in the JUnit context that started it, where nested
+ * contexts find it; it has no state of its own.
  */
 public final class AnnotatedClusters
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {

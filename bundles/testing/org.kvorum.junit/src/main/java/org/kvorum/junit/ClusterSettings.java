@@ -14,8 +14,8 @@ import org.kvorum.api.member.Setting;
  */
 public record ClusterSettings(int members, Map<String, String> flags, Cleaning cleaning) {
     /**
-     * Settings for fast tests: elections take half a second instead of one; fsync is disabled, because a killed process does not lose data that the kernel
-     * has; leases may have a TTL of one second.
+     * Settings for fast tests: elections take half a second instead of one; fsync is disabled, because a killed process
+     * does not lose data that the kernel has; leases may have a TTL of one second.
      */
     private static final Map<String, String> DEFAULTS = Map.of(
             Setting.STORAGE_ENGINE.flag(), "memory",

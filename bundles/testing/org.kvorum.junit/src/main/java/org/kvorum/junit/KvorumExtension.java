@@ -13,9 +13,9 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Provides a cluster for tests, as a field with {@code @RegisterExtension}. A static field has one cluster for all tests of the class and its nested classes;
- * an instance field has a new one for each test. Tests may also declare parameters: the {@link KvorumCluster}, its endpoint as a {@link URI}, or its
- * endpoints as a {@code List<URI>}.
+ * Provides a cluster for tests, as a field with {@code @RegisterExtension}. A static field has one cluster for all
+ * tests of the class and its nested classes; an instance field has a new one for each test. Tests may also declare
+ * parameters: the {@link KvorumCluster}, its endpoint as a {@link URI}, or its endpoints as a {@code List<URI>}.
  */
 public final class KvorumExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 
-/** A member of a test cluster. Its name and its endpoint stay the same when it is stopped and started. One thread at a time. */
+/**
+ * A member of a test cluster. Its name and its endpoint stay the same when it is stopped and started. One thread at a
+ * time.
+ */
 public final class KvorumMember {
     private final TestDirectory directory;
     private KvorumConfig config;
@@ -55,7 +58,10 @@ public final class KvorumMember {
         return server;
     }
 
-    /** Stops it in an orderly way. If it leads, another member leads when this returns. Does nothing if it is not running. */
+    /**
+     * Stops it in an orderly way. If it leads, another member leads when this returns. Does nothing if it is not
+     * running.
+     */
     public void stop() {
         if (server != null) {
             server.close();

@@ -9,8 +9,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Provides a cluster for tests: on a class, one for all its tests and nested classes; on a method, one for this test. Methods and constructors may declare
- * parameters: the {@link KvorumCluster}, its endpoint as a {@link java.net.URI}, or its endpoints as a {@code List<URI>}.
+ * Provides a cluster for tests: on a class, one for all its tests and nested classes; on a method, one for this test.
+ * Methods and constructors may declare parameters: the {@link KvorumCluster}, its endpoint as a {@link java.net.URI},
+ * or its endpoints as a {@code List<URI>}.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 
 /**
- * The settings of connections to servers. As in etcdctl, 0 means no pings for {@code pingInterval}, gRPC's default for {@code pingTimeout}, and no limit for the
- * others.
+ * The settings of connections to servers. As in etcdctl, 0 means no pings for {@code pingInterval}, gRPC's default for
+ * {@code pingTimeout}, and no limit for the others.
  *
  * @param pingInterval how often an idle connection is checked
  * @param pingTimeout how long the answer to such a check may take
@@ -34,7 +34,8 @@ public record ChannelSettings(
     }
 
     /**
-     * Returns a builder of a channel that connects to the first reachable endpoint. Its callbacks run on the event loops.
+     * Returns a builder of a channel that connects to the first reachable endpoint. Its callbacks run on the event
+     * loops.
      *
      * @param loops for NIO
      */

@@ -19,8 +19,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * Resolves the target of a channel, a list of endpoints, to all of their addresses. gRPC connects to the first reachable one, and to the next when that connection
- * is lost. If none is reachable, gRPC asks for the addresses again.
+ * Resolves the target of a channel, a list of endpoints, to all of their addresses. gRPC connects to the first
+ * reachable one, and to the next when that connection is lost. If none is reachable, gRPC asks for the addresses again.
  */
 final class EndpointResolver extends NameResolverProvider {
     private static final String SCHEME = "etcd-endpoints";
@@ -75,7 +75,10 @@ final class EndpointResolver extends NameResolverProvider {
             resolve(given);
         }
 
-        /** Looks host names up again, since their addresses may have changed. A lookup blocks, so it does not run on the event loop. */
+        /**
+         * Looks host names up again, since their addresses may have changed. A lookup blocks, so it does not run on the
+         * event loop.
+         */
         @Override
         public void refresh() {
             if (!endpoints.stream().allMatch(Endpoint::isFixed)) {

@@ -10,12 +10,18 @@ final class Exit {
     private final Stop stop = new Stop(this::stopOnSignal);
     private volatile int code;
 
-    /** Returns the signal for the command. Until a command registers a listener, SIGINT and SIGTERM end the process at once. */
+    /**
+     * Returns the signal for the command. Until a command registers a listener, SIGINT and SIGTERM end the process at
+     * once.
+     */
     Stop stop() {
         return stop;
     }
 
-    /** Registers a shutdown hook, which SIGINT and SIGTERM start: it stops the command, waits for it, and exits with its code instead of 130 or 143. */
+    /**
+     * Registers a shutdown hook, which SIGINT and SIGTERM start: it stops the command, waits for it, and exits with its
+     * code instead of 130 or 143.
+     */
     private void stopOnSignal() {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             stop.tell();

@@ -81,7 +81,10 @@ final class NettyConnections implements Connections {
         return settings.page(endpoint, path, timeout);
     }
 
-    /** Waits until the event loop has ended, since the shutdown of a JVM takes 300 ms longer while a thread is in a system call. */
+    /**
+     * Waits until the event loop has ended, since the shutdown of a JVM takes 300 ms longer while a thread is in a
+     * system call.
+     */
     @Override
     public synchronized void close() {
         opened.forEach(ManagedChannel::shutdownNow);

@@ -23,7 +23,9 @@ import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.mvccpb.KeyValue;
 
-/** Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data archive. */
+/**
+ * Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data archive.
+ */
 final class Rehearsal {
     private static final List<List<String>> LINES = List.of(
             List.of("put", "key", "value"),

@@ -15,7 +15,10 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 import org.kvorum.cli.CommandFailure;
 
-/** Finds endpoints by the SRV records of a domain: {@code _etcd-client._tcp} and, for TLS, {@code _etcd-client-ssl._tcp}. */
+/**
+ * Finds endpoints by the SRV records of a domain: {@code _etcd-client._tcp} and, for TLS,
+ * {@code _etcd-client-ssl._tcp}.
+ */
 public final class SrvEndpoints {
     private final String domain;
     private final String suffix;
@@ -37,7 +40,10 @@ public final class SrvEndpoints {
         this.suffix = name.isEmpty() ? "" : "-" + name;
     }
 
-    /** Returns the URLs of the endpoints. Those without TLS are included if {@code insecure}, and otherwise reported on {@code errors}. */
+    /**
+     * Returns the URLs of the endpoints. Those without TLS are included if {@code insecure}, and otherwise reported on
+     * {@code errors}.
+     */
     List<String> find(boolean insecure, OutputStream errors) {
         return find(insecure, ignored -> tell(errors, "ignored " + ignored + ", which is without TLS\n")).stream()
                 .map(Found::url)

@@ -21,7 +21,10 @@ import org.kvorum.proto.etcdserverpb.AuthGrpc;
 import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
-/** Authenticates a user and attaches the token to every call. After a server has refused the token, the next call authenticates again. */
+/**
+ * Authenticates a user and attaches the token to every call. After a server has refused the token, the next call
+ * authenticates again.
+ */
 final class TokenAuth {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
@@ -67,7 +70,10 @@ final class TokenAuth {
             };
         }
 
-        /** Returns the token; a refused one is replaced first, which blocks. Must not run on the event loop, which has to receive the new token. */
+        /**
+         * Returns the token; a refused one is replaced first, which blocks. Must not run on the event loop, which has
+         * to receive the new token.
+         */
         private String current() {
             synchronized (renewal) {
                 if (token.equals(refused)) {

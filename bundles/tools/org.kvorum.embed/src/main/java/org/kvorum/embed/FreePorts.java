@@ -11,15 +11,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.text.Url;
 
 /**
- * Replaces port 0 in URLs by free ports. They are chosen before the server starts, because a member publishes its URLs before it listens, and keeps them
- * after a restart. They are below the range for outgoing connections, which could otherwise take a port meanwhile. Thread-safe.
+ * Replaces port 0 in URLs by free ports. They are chosen before the server starts, because a member publishes its URLs
+ * before it listens, and keeps them after a restart. They are below the range for outgoing connections, which could
+ * otherwise take a port meanwhile. Thread-safe.
  */
 final class FreePorts {
     private static final int PORT_MIN = 12_000;
     private static final int PORT_MAX = 32_000;
     private static final int TRIES_MAX = 1_000;
 
-    /** The next port to try, 0 before the first. No port is chosen twice, because it stays free until its server is ready. */
+    /**
+     * The next port to try, 0 before the first. No port is chosen twice, because it stays free until its server is
+     * ready.
+     */
     private static final AtomicInteger NEXT = new AtomicInteger();
 
     private FreePorts() {}
@@ -60,7 +64,10 @@ final class FreePorts {
         }
     }
 
-    /** Returns the next port. The first one depends on the system's own choice, because other processes look for ports, too. */
+    /**
+     * Returns the next port. The first one depends on the system's own choice, because other processes look for ports,
+     * too.
+     */
     private static int next(InetAddress host) throws IOException {
         if (NEXT.get() == 0) {
             try (var socket = new ServerSocket(0, 1, host)) {

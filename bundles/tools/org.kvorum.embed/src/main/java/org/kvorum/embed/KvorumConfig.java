@@ -14,10 +14,11 @@ import java.util.stream.IntStream;
 import org.kvorum.api.member.Setting;
 
 /**
- * The settings of an embedded server, by the names of etcd's flags; the most common ones have methods. Immutable: each method returns a new object.
+ * The settings of an embedded server, by the names of etcd's flags; the most common ones have methods. Immutable: each
+ * method returns a new object.
  *
- * <p>Settings have etcd's defaults, with these exceptions: clients are served on a free port of {@code 127.0.0.1}, and the server does not listen for other
- * members. Environment variables and system properties are ignored.
+ * <p>Settings have etcd's defaults, with these exceptions: clients are served on a free port of {@code 127.0.0.1}, and
+ * the server does not listen for other members. Environment variables and system properties are ignored.
  */
 public final class KvorumConfig {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -39,8 +40,8 @@ public final class KvorumConfig {
     }
 
     /**
-     * Returns the settings for servers that found a cluster together. Each listens at its peer URL, by default on a free port of {@code 127.0.0.1}, and knows
-     * the URLs of all.
+     * Returns the settings for servers that found a cluster together. Each listens at its peer URL, by default on a
+     * free port of {@code 127.0.0.1}, and knows the URLs of all.
      *
      * @throws KvorumException if two members have the same name
      */
@@ -91,14 +92,17 @@ public final class KvorumConfig {
     }
 
     /**
-     * Sets the URLs for other members. Port 0 selects a free port at the start. The member advertises the same URLs unless
-     * {@code initial-advertise-peer-urls} is set.
+     * Sets the URLs for other members. Port 0 selects a free port at the start. The member advertises the same URLs
+     * unless {@code initial-advertise-peer-urls} is set.
      */
     public KvorumConfig peerUrls(String... urls) {
         return flag(Setting.LISTEN_PEER_URLS.flag(), String.join(",", urls));
     }
 
-    /** Sets the founders of the cluster, as in {@code a=http://127.0.0.1:2380,b=http://127.0.0.1:2381}. The default is a cluster of this server alone. */
+    /**
+     * Sets the founders of the cluster, as in {@code a=http://127.0.0.1:2380,b=http://127.0.0.1:2381}. The default is a
+     * cluster of this server alone.
+     */
     public KvorumConfig initialCluster(String members) {
         return flag(Setting.INITIAL_CLUSTER.flag(), members);
     }
@@ -114,8 +118,8 @@ public final class KvorumConfig {
     }
 
     /**
-     * Sets a callback for the case that the server fails after its start, or is removed from its cluster. It is called once, on a thread of its own. The
-     * server no longer serves then, and should be closed; the callback may do that.
+     * Sets a callback for the case that the server fails after its start, or is removed from its cluster. It is called
+     * once, on a thread of its own. The server no longer serves then, and should be closed; the callback may do that.
      */
     public KvorumConfig onFailure(Consumer<Throwable> callback) {
         return new KvorumConfig(flags, startTimeout, callback);

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member in this JVM that serves all etcd clients: gRPC, the JSON gateway, health and metrics on its client URLs, and other members on its peer URLs.
- * Several servers can run in one JVM. Their threads keep the JVM alive until they are closed. Thread-safe, but must not be called on the server's own threads
- * (deadlock).
+ * A member in this JVM that serves all etcd clients: gRPC, the JSON gateway, health and metrics on its client URLs, and
+ * other members on its peer URLs. Several servers can run in one JVM. Their threads keep the JVM alive until they are
+ * closed. Thread-safe, but must not be called on the server's own threads (deadlock).
  */
 public final class KvorumServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvorumServer.class);
@@ -69,8 +69,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it serves clients. A member of a cluster needs a running majority of the founders for that; to start all of them on one
-     * thread, use {@link #launch} or {@link #startAll}.
+     * Starts a server and waits until it serves clients. A member of a cluster needs a running majority of the founders
+     * for that; to start all of them on one thread, use {@link #launch} or {@link #startAll}.
      *
      * @throws KvorumException if it cannot start, or is not ready in time; nothing is left open then
      */
@@ -185,14 +185,17 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Completes when clients are served; fails with a {@link KvorumException} if that is impossible. Dependent stages may close the server, but must not block
-     * otherwise.
+     * Completes when clients are served; fails with a {@link KvorumException} if that is impossible. Dependent stages
+     * may close the server, but must not block otherwise.
      */
     public CompletableFuture<KvorumServer> ready() {
         return ready.copy();
     }
 
-    /** Returns the current settings, with the chosen ports. A server that is started again with them uses the same addresses. */
+    /**
+     * Returns the current settings, with the chosen ports. A server that is started again with them uses the same
+     * addresses.
+     */
     public KvorumConfig config() {
         return config;
     }
@@ -256,8 +259,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership if this member leads, closes all calls, and closes all files. Blocks until that is done, also if another thread is already closing
-     * the server. Idempotent.
+     * Transfers leadership if this member leads, closes all calls, and closes all files. Blocks until that is done,
+     * also if another thread is already closing the server. Idempotent.
      */
     @Override
     public void close() {
@@ -266,8 +269,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Stops like a killed process: transfers no leadership and tells the other members nothing. For tests. Acknowledged writes are on disk, unless
-     * {@code unsafe-no-fsync} is set or the engine is not durable.
+     * Stops like a killed process: transfers no leadership and tells the other members nothing. For tests. Acknowledged
+     * writes are on disk, unless {@code unsafe-no-fsync} is set or the engine is not durable.
      */
     public void kill() {
         end(StartedMember::abort);

@@ -48,7 +48,9 @@ import org.kvorum.proto.etcdserverpb.RpcProto;
 import org.kvorum.proto.v3electionpb.V3ElectionProto;
 import org.kvorum.proto.v3lockpb.V3LockProto;
 
-/** Calls every method of a real member by every route, and shows that permissions, limits and the audit log apply to it. */
+/**
+ * Calls every method of a real member by every route, and shows that permissions, limits and the audit log apply to it.
+ */
 final class OneDoorTest {
     private static final String KEY = "\"aw==\"";
     private static final String LEADER = "{\"leader\":{\"key\":" + KEY + ",\"lease\":1}}";

@@ -15,8 +15,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder for the framework's state. Members that run at the same time from one distribution use different slots. When a process exits for any reason, the
- * operating system releases its lock, and the slot is free again. The state in a slot was written by the same distribution, so it can be reused.
+ * A folder for the framework's state. Members that run at the same time from one distribution use different slots. When
+ * a process exits for any reason, the operating system releases its lock, and the slot is free again. The state in a
+ * slot was written by the same distribution, so it can be reused.
  */
 final class CacheSlot implements AutoCloseable {
     private static final int SLOTS = 64;
@@ -56,10 +57,12 @@ final class CacheSlot implements AutoCloseable {
     }
 
     /**
-     * Takes a slot in the cache. If that is not possible, takes one in a new temporary folder, which is deleted with the slot.
+     * Takes a slot in the cache. If that is not possible, takes one in a new temporary folder, which is deleted with
+     * the slot.
      *
      * @param cache a folder that the start script has found to be private
-     * @param lastResort the folder to use if there is no safe temporary folder either: in a hardened container only the data directory is writable
+     * @param lastResort the folder to use if there is no safe temporary folder either: in a hardened container only the
+     *     data directory is writable
      */
     static CacheSlot takeOrMake(Path cache, Path lastResort, SafePlaces places) throws IOException {
         try {
@@ -81,7 +84,10 @@ final class CacheSlot implements AutoCloseable {
         }
     }
 
-    /** Volumes of containers are often open to a group or to everybody, so such a folder is not refused. But nothing that is already in it is used. */
+    /**
+     * Volumes of containers are often open to a group or to everybody, so such a folder is not refused. But nothing
+     * that is already in it is used.
+     */
     private static CacheSlot takeInData(Path folder, SafePlaces places) throws IOException {
         if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
                 && places.objection(folder).isPresent()) {

@@ -13,7 +13,10 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.text.Url;
 
-/** Checks the ports for clients before the start. The member opens them last, when it has already created its cluster or changed its data directory. */
+/**
+ * Checks the ports for clients before the start. The member opens them last, when it has already created its cluster or
+ * changed its data directory.
+ */
 final class ClientPorts {
     private ClientPorts() {}
 

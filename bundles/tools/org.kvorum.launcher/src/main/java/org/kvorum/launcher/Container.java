@@ -64,7 +64,8 @@ final class Container {
      * Creates the container without starting it.
      *
      * @param cache the folder for the framework's state, kept between starts
-     * @param isolated whether each bundle has its own class loader; this starts more slowly, but allows to replace any bundle at run time
+     * @param isolated whether each bundle has its own class loader; this starts more slowly, but allows to replace any
+     *     bundle at run time
      */
     Container(
             Distribution distribution,
@@ -103,7 +104,10 @@ final class Container {
         return framework.waitForStop(waitMillis).getType() == FrameworkEvent.WAIT_TIMEDOUT;
     }
 
-    /** Checks whether the process can still start threads. If it cannot, a part or a library may wait forever for a thread that did not start. */
+    /**
+     * Checks whether the process can still start threads. If it cannot, a part or a library may wait forever for a
+     * thread that did not start.
+     */
     private static void requireThreads() {
         var end = new CountDownLatch(1);
         try {
@@ -190,7 +194,10 @@ final class Container {
         return framework;
     }
 
-    /** Replaces a temporary folder that is not writable, as in a hardened container, or in which others could replace files. Netty unpacks its native libraries there. */
+    /**
+     * Replaces a temporary folder that is not writable, as in a hardened container, or in which others could replace
+     * files. Netty unpacks its native libraries there.
+     */
     private void ensureTemporaryFolder(Path replacement) {
         var folder = Path.of(System.getProperty("java.io.tmpdir"));
         if (!Files.isDirectory(folder)
@@ -201,8 +208,8 @@ final class Container {
     }
 
     /**
-     * Moves the objects of the start to the old generation, and returns the memory of its garbage. Otherwise the next three collections would copy them, while
-     * the first clients wait.
+     * Moves the objects of the start to the old generation, and returns the memory of its garbage. Otherwise the next
+     * three collections would copy them, while the first clients wait.
      */
     private static void settleHeap() {
         var runtime = Runtime.getRuntime();

@@ -41,7 +41,10 @@ record Distribution(Path home, List<Path> bundles, List<Path> platform) {
         return Stream.concat(bundles.stream(), platform.stream()).toList();
     }
 
-    /** Returns the bundles that were built with the program and are on its class path; others were added later. Opens a jar. */
+    /**
+     * Returns the bundles that were built with the program and are on its class path; others were added later. Opens a
+     * jar.
+     */
     List<Path> built() throws IOException {
         try (var program = new JarFile(home.resolve("lib/kvorum.jar").toFile(), false)) {
             var classPath = program.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);

@@ -9,8 +9,9 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * A list of the classes that common requests need. A start initializes them first, because the JVM compiles a method of its ahead-of-time cache as soon as all
- * classes that the method uses are initialized. So the code for requests is compiled while the framework starts, and not while the first clients wait.
+ * A list of the classes that common requests need. A start initializes them first, because the JVM compiles a method of
+ * its ahead-of-time cache as soon as all classes that the method uses are initialized. So the code for requests is
+ * compiled while the framework starts, and not while the first clients wait.
  */
 final class EarlyClasses {
     private static final String BEFORE_NAME = " Initializing '";
@@ -43,10 +44,12 @@ final class EarlyClasses {
     }
 
     /**
-     * Initializes the classes of a list. Call this after the system properties are set, because classes read them only once; and before other threads start,
-     * because two threads that initialize classes in a different order can deadlock.
+     * Initializes the classes of a list. Call this after the system properties are set, because classes read them only
+     * once; and before other threads start, because two threads that initialize classes in a different order can
+     * deadlock.
      *
-     * <p>Stops at the first failure, which only costs time: the list is not for this machine then, for example because a native library cannot be loaded.
+     * <p>Stops at the first failure, which only costs time: the list is not for this machine then, for example because
+     * a native library cannot be loaded.
      */
     static void initialize(Path list) {
         try {

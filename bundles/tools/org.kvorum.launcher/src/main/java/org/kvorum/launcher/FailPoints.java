@@ -17,7 +17,9 @@ import org.kvorum.api.env.FailPoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets test drivers of etcd decide what happens at the {@link FailPoint}s, with the protocol of gofail. Thread-safe. */
+/**
+ * Lets test drivers of etcd decide what happens at the {@link FailPoint}s, with the protocol of gofail. Thread-safe.
+ */
 final class FailPoints implements FailPoint.Driver {
     /** The address of the HTTP server. */
     static final String HTTP = "GOFAIL_HTTP";

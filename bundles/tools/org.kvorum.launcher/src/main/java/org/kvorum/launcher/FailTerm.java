@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.text.GoDuration;
 
 /**
- * The actions at a fail point, in the syntax of gofail: {@code sleep("200ms")}, {@code 2*panic}, {@code 40.0%return("disk failed")}, or several of them with
- * {@code ->} between them. Thread-safe.
+ * The actions at a fail point, in the syntax of gofail: {@code sleep("200ms")}, {@code 2*panic},
+ * {@code 40.0%return("disk failed")}, or several of them with {@code ->} between them. Thread-safe.
  */
 final class FailTerm {
     private static final Pattern PART = Pattern.compile("(?:([0-9.]+)%|([0-9]+)\\*)?\\s*([a-z]+)\\s*(?:\\((.*)\\))?");

@@ -21,13 +21,14 @@ import org.osgi.framework.connect.ConnectModule;
 import org.osgi.framework.connect.ModuleConnector;
 
 /**
- * Connects the distribution's bundles to the class path. They are still bundles with wires, services and a life cycle, but the program's class loader loads
- * their classes. This allows the JDK to store them in its class-data archive, which halves the start time. Other bundles, such as plugins, are loaded by the
- * framework as usual and wired to these.
+ * Connects the distribution's bundles to the class path. They are still bundles with wires, services and a life cycle,
+ * but the program's class loader loads their classes. This allows the JDK to store them in its class-data archive,
+ * which halves the start time. Other bundles, such as plugins, are loaded by the framework as usual and wired to these.
  *
- * <p>When a bundle is updated, from a stream or because its jar was replaced, it leaves the class path: the framework loads it from the new jar and wires it
- * to the others. The other bundles share one class loader with the old jar, so they do not see the new version of packages that they import. An update of a
- * library or of the ports therefore takes effect only after a restart.
+ * <p>When a bundle is updated, from a stream or because its jar was replaced, it leaves the class path: the framework
+ * loads it from the new jar and wires it to the others. The other bundles share one class loader with the old jar, so
+ * they do not see the new version of packages that they import. An update of a library or of the ports therefore takes
+ * effect only after a restart.
  */
 final class FlatConnector implements ModuleConnector {
     private static final String SCHEME = "kvorum:";
@@ -88,7 +89,10 @@ final class FlatConnector implements ModuleConnector {
             return new JarState(path, attributes.lastModifiedTime(), attributes.size());
         }
 
-        /** Returns whether the file was replaced. A deleted file counts as unchanged, because the class path still has it open. */
+        /**
+         * Returns whether the file was replaced. A deleted file counts as unchanged, because the class path still has
+         * it open.
+         */
         boolean hasChanged() {
             try {
                 // The generated equals() would link method handles, which takes longer than all comparisons.
@@ -101,8 +105,8 @@ final class FlatConnector implements ModuleConnector {
     }
 
     /**
-     * The content of a jar whose classes are on the class path; without a class loader and headers, the framework loads them from the jar. The jar is opened
-     * only when an entry is read, which is rarely necessary.
+     * The content of a jar whose classes are on the class path; without a class loader and headers, the framework loads
+     * them from the jar. The jar is opened only when an entry is read, which is rarely necessary.
      */
     private static final class FlatContent implements ConnectContent {
         private final Path path;

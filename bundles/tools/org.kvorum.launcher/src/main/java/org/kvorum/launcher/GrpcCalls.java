@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the archive, and each start would compile its
- * methods, although the server never needs them. One thread only.
+ * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the archive,
+ * and each start would compile its methods, although the server never needs them. One thread only.
  */
 final class GrpcCalls implements Closeable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -90,7 +90,10 @@ final class GrpcCalls implements Closeable {
         return block.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns an HPACK literal without indexing. Names and values here are below 127 bytes, so one length byte is enough. */
+    /**
+     * Returns an HPACK literal without indexing. Names and values here are below 127 bytes, so one length byte is
+     * enough.
+     */
     private static String field(String name, String value) {
         return "\0" + (char) name.length() + name + (char) value.length() + value;
     }

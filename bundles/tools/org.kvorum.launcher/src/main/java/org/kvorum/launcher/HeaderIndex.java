@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The manifest headers of all built-in bundles in one file, so that a start need not open any jar for them. Contains only headers that the framework uses,
- * without {@code uses} directives, which are useless with a single class loader.
+ * The manifest headers of all built-in bundles in one file, so that a start need not open any jar for them. Contains
+ * only headers that the framework uses, without {@code uses} directives, which are useless with a single class loader.
  */
 final class HeaderIndex {
     private static final Logger LOG = LoggerFactory.getLogger(HeaderIndex.class);
@@ -54,7 +54,10 @@ final class HeaderIndex {
         this.byJar = byJar;
     }
 
-    /** Reads the index file, or creates the index from the source. A file that is damaged or cannot be written only costs time. */
+    /**
+     * Reads the index file, or creates the index from the source. A file that is damaged or cannot be written only
+     * costs time.
+     */
     static HeaderIndex of(Source source, Path cache) throws IOException {
         var file = cache.resolve(FILE);
         if (Files.isReadable(file)) {

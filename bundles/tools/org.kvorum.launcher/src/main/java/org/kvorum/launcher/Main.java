@@ -53,7 +53,10 @@ public final class Main {
         return Path.of(System.getProperty("kvorum.cache", "/dev/null/none"));
     }
 
-    /** Deletes a marker file to tell the start script that the virtual machine has started. If the file remains, the script looks for the reason. */
+    /**
+     * Deletes a marker file to tell the start script that the virtual machine has started. If the file remains, the
+     * script looks for the reason.
+     */
     private static void noteBegun() {
         try {
             Files.deleteIfExists(cache().resolve("beginning"));
@@ -143,7 +146,10 @@ public final class Main {
     private static void warnIfMemoryIsShort(long heapBytesMax) {
         if (heapBytesMax < HEAP_BYTES_MIN) {
             var fields = Map.<String, Object>of(
-                    "heap-mib", heapBytesMax >> 20, "hint", "docs/operate/operations.md names options for less than 256 MiB");
+                    "heap-mib",
+                    heapBytesMax >> 20,
+                    "hint",
+                    "docs/operate/operations.md names options for less than 256 MiB");
             log(new Notice(Notice.Level.WARN, "the kernel may end this process for lack of memory", fields));
         }
     }
@@ -164,7 +170,10 @@ public final class Main {
         }
     }
 
-    /** Redirects everything that libraries print to the log, because readers of standard error expect one JSON object on each line. */
+    /**
+     * Redirects everything that libraries print to the log, because readers of standard error expect one JSON object on
+     * each line.
+     */
     private static void captureOutput() {
         System.setErr(LoggedOutput.stream("stderr"));
         System.setOut(LoggedOutput.stream("stdout"));

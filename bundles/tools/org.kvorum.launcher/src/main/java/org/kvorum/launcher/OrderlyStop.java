@@ -10,7 +10,10 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 
-/** Stops a framework: first the leadership is handed over, then the bundles stop. A slow machine gets all the time that it needs, as long as there is progress. */
+/**
+ * Stops a framework: first the leadership is handed over, then the bundles stop. A slow machine gets all the time that
+ * it needs, as long as there is progress.
+ */
 final class OrderlyStop {
     private static final int ELECTION_TIMEOUTS = 3;
     private static final long PATIENCE_MILLIS_MIN = 3_000;
@@ -22,7 +25,10 @@ final class OrderlyStop {
         return Math.max(ELECTION_TIMEOUTS * electionTimeoutMillis, PATIENCE_MILLIS_MIN);
     }
 
-    /** Returns whether the framework has stopped; {@code false} if no bundle and no service has changed for {@code patienceMillis}. */
+    /**
+     * Returns whether the framework has stopped; {@code false} if no bundle and no service has changed for
+     * {@code patienceMillis}.
+     */
     static boolean run(Framework framework, long patienceMillis) throws BundleException, InterruptedException {
         var progress = new AtomicBoolean();
         var context = framework.getBundleContext();

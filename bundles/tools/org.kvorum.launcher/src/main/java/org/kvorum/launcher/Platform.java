@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bundles for operators, which no client needs: configurations, hot deployment and the shell. They are started shortly after clients are served, or at
- * once if a console is requested.
+ * The bundles for operators, which no client needs: configurations, hot deployment and the shell. They are started
+ * shortly after clients are served, or at once if a console is requested.
  */
 final class Platform {
     private static final Logger LOG = LoggerFactory.getLogger(Platform.class);
@@ -37,7 +37,10 @@ final class Platform {
 
     private static final String WATCHED = ".*\\.(jar|cfg|config)";
 
-    /** The delay that leaves the processor to the first requests, which are slow enough until the JVM has compiled their code. */
+    /**
+     * The delay that leaves the processor to the first requests, which are slow enough until the JVM has compiled their
+     * code.
+     */
     private static final long PATIENCE_MILLIS = 5_000;
 
     /** The pause after each bundle, so that requests meanwhile wait only for the start of one. */
@@ -113,8 +116,8 @@ final class Platform {
     }
 
     /**
-     * Returns the files that File Install watches. It must not handle plugins that exist at the start, because the member may depend on them; new ones are
-     * installed at once.
+     * Returns the files that File Install watches. It must not handle plugins that exist at the start, because the
+     * member may depend on them; new ones are installed at once.
      */
     private static String filter(Set<String> installed) {
         var names = installed.stream().map(Pattern::quote).sorted().collect(Collectors.joining("|"));
@@ -128,7 +131,8 @@ final class Platform {
     }
 
     /**
-     * Starts the bundles on a thread of its own, after a short delay unless a console is requested. Only the first call has an effect.
+     * Starts the bundles on a thread of its own, after a short delay unless a console is requested. Only the first call
+     * has an effect.
      *
      * @param location returns the install location of a jar
      */

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plugins that an operator has added: the jars in the plugin folders. They are installed again at each start, because a file may have been replaced, and
- * after the distribution's own bundles are wired, so that a broken plugin causes only a warning. The framework gets copies, so a jar may be replaced while
- * its bundle is running.
+ * The plugins that an operator has added: the jars in the plugin folders. They are installed again at each start,
+ * because a file may have been replaced, and after the distribution's own bundles are wired, so that a broken plugin
+ * causes only a warning. The framework gets copies, so a jar may be replaced while its bundle is running.
  *
  * @param folders the plugin folders, in installation order
  * @param places decides which folders and jars are refused, because others could change them

@@ -19,14 +19,17 @@ import org.osgi.framework.BundleContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * A trial run from which the JDK learns what a member needs: members in an empty folder serve requests of each common kind, and the process exits.
- * {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
+ * A trial run from which the JDK learns what a member needs: members in an empty folder serve requests of each common
+ * kind, and the process exits. {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
  *
- * <p>The first start waits for a short rehearsal with a single member. A training also has clusters, because it must call the methods in
- * {@code lib/hot-methods}. It writes the {@link EarlyClasses}.
+ * <p>The first start waits for a short rehearsal with a single member. A training also has clusters, because it must
+ * call the methods in {@code lib/hot-methods}. It writes the {@link EarlyClasses}.
  */
 final class Rehearsal implements Audience {
-    /** Half of systemd's start timeout, because the first start waits for the rehearsal. A busy machine needs most of it. */
+    /**
+     * Half of systemd's start timeout, because the first start waits for the rehearsal. A busy machine needs most of
+     * it.
+     */
     private static final int PATIENCE_SECONDS = 45;
 
     /** No start waits for a training, and it may have a low priority. */

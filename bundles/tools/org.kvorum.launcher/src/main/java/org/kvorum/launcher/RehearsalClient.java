@@ -16,7 +16,8 @@ import org.kvorum.bytes.WireWriter;
 import org.kvorum.text.HostPort;
 
 /**
- * Sends the requests of a {@link Rehearsal}, one after the other. The field numbers are those of etcd's {@code rpc.proto}.
+ * Sends the requests of a {@link Rehearsal}, one after the other. The field numbers are those of etcd's
+ * {@code rpc.proto}.
  *
  * @param url a client URL of a member
  * @param times how often requests are repeated

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether code may come from a place. Only root and the user of this process may be able to change it: every folder and link on the way belongs to
- * one of them, and others can write to none. A sticky folder such as {@code /tmp} may be on the way, because others cannot replace its entries. The start script
- * has the same rule for the cache.
+ * Decides whether code may come from a place. Only root and the user of this process may be able to change it: every
+ * folder and link on the way belongs to one of them, and others can write to none. A sticky folder such as {@code /tmp}
+ * may be on the way, because others cannot replace its entries. The start script has the same rule for the cache.
  */
 final class SafePlaces {
     private static final int GROUP_WRITES = 0x10;
@@ -31,7 +31,8 @@ final class SafePlaces {
     /**
      * Creates the rule.
      *
-     * @param home the folder of the distribution. It is trusted with its parents and its owner, because they decide about the program itself
+     * @param home the folder of the distribution. It is trusted with its parents and its owner, because they decide
+     *     about the program itself
      */
     SafePlaces(Path home) throws IOException {
         this.home = home.toRealPath();
@@ -52,7 +53,10 @@ final class SafePlaces {
         return objection(path, false);
     }
 
-    /** Returns why others could replace a file that this process creates in a folder, which need not exist yet; nothing if they cannot. */
+    /**
+     * Returns why others could replace a file that this process creates in a folder, which need not exist yet; nothing
+     * if they cannot.
+     */
     Optional<String> objectionToNewFiles(Path folder) {
         return objection(folder, true);
     }

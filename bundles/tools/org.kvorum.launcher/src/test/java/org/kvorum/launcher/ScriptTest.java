@@ -220,7 +220,8 @@ class ScriptTest {
     }
 
     /**
-     * Runs shell commands in a new folder, and then both programs with its {@code a/cache}, and with a JDK that prints its arguments.
+     * Runs shell commands in a new folder, and then both programs with its {@code a/cache}, and with a JDK that prints
+     * its arguments.
      *
      * @param commands {@code other} runs a command as another user, and {@code $as} is put before the programs
      */

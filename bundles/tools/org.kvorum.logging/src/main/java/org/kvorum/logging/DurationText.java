@@ -23,7 +23,10 @@ final class DurationText {
         return large + decimal(duration.toSecondsPart() * 1_000_000_000L + nanos, 9) + "s";
     }
 
-    /** Writes a number with a point before its last digits, without trailing zeros. Does not use BigDecimal, whose initialization would delay a start. */
+    /**
+     * Writes a number with a point before its last digits, without trailing zeros. Does not use BigDecimal, whose
+     * initialization would delay a start.
+     */
     private static String decimal(long value, int scale) {
         var text = new StringBuilder().append(value);
         while (text.length() <= scale) {

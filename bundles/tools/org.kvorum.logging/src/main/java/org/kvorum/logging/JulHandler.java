@@ -12,8 +12,8 @@ import java.util.logging.SimpleFormatter;
 /** Receives warnings and errors that gRPC and the JDK log with {@code java.util.logging}. */
 final class JulHandler extends Handler {
     /**
-     * This logger warns about every client that disconnects during an answer. Keep a reference: otherwise the logger, and its level, may be
-     * garbage-collected.
+     * This logger warns about every client that disconnects during an answer. Keep a reference: otherwise the logger,
+     * and its level, may be garbage-collected.
      */
     private static final Logger CONNECTIONS = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 

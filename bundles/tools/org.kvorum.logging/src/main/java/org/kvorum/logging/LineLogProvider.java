@@ -18,8 +18,9 @@ import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * The SLF4J provider. The launcher sets the system properties {@code kvorum.log.level}, {@code kvorum.log.outputs}, {@code kvorum.log.format} and
- * {@code kvorum.log.rotation} before the first use, because SLF4J cannot pass settings to its provider.
+ * The SLF4J provider. The launcher sets the system properties {@code kvorum.log.level}, {@code kvorum.log.outputs},
+ * {@code kvorum.log.format} and {@code kvorum.log.rotation} before the first use, because SLF4J cannot pass settings to
+ * its provider.
  */
 public final class LineLogProvider implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();

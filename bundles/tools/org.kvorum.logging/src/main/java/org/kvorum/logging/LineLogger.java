@@ -15,7 +15,10 @@ import org.slf4j.spi.LoggingEventAware;
 final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware {
     private static final long serialVersionUID = 1L;
 
-    /** Netty logs an error here if a connection ends after its event loop. That can happen whenever a process stops, and has no effect. */
+    /**
+     * Netty logs an error here if a connection ends after its event loop. That can happen whenever a process stops, and
+     * has no effect.
+     */
     private static final String AFTER_THE_END = "io.netty.util.concurrent.DefaultPromise.rejectedExecution";
 
     private final transient LineLog log;
@@ -39,7 +42,10 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
         return own || level.compareTo(LogLevel.WARN) > 0 ? level : LogLevel.WARN;
     }
 
-    /** Returns the last package and the outermost class: {@code server/Applier.java} for {@code org.kvorum.server.Applier}. */
+    /**
+     * Returns the last package and the outermost class: {@code server/Applier.java} for
+     * {@code org.kvorum.server.Applier}.
+     */
     static String callerOf(String name) {
         int dollar = name.indexOf('$');
         var outer = dollar > 0 ? name.substring(0, dollar) : name;

@@ -8,8 +8,8 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 
 /**
- * Creates the loggers. It is also a consumer that changes the log level, by its name in {@code --log-level}. SLF4J gives other code access only to the logger
- * factory, so the method must be here.
+ * Creates the loggers. It is also a consumer that changes the log level, by its name in {@code --log-level}. SLF4J
+ * gives other code access only to the logger factory, so the method must be here.
  */
 final class LineLoggers implements ILoggerFactory, Consumer<String> {
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();

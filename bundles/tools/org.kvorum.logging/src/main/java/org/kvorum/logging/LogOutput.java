@@ -18,7 +18,10 @@ interface LogOutput {
         };
     }
 
-    /** Returns the output to a stream that systemd reads for its journal. A number before each line tells it the priority. */
+    /**
+     * Returns the output to a stream that systemd reads for its journal. A number before each line tells it the
+     * priority.
+     */
     static LogOutput journal(OutputStream stream) {
         return (level, line) -> {
             var prefixed = new byte[line.length + 3];

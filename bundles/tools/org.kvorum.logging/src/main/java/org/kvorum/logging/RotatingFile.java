@@ -23,8 +23,9 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log file that is renamed when it is full. Old files have the time in their names, as those of etcd: {@code kvorum-2026-01-31T12-00-00.000.log}. One thread
- * at a time; a thread of its own compresses and deletes old files.
+ * A log file that is renamed when it is full. Old files have the time in their names, as those of etcd:
+ * {@code kvorum-2026-01-31T12-00-00.000.log}. One thread at a time; a thread of its own compresses and deletes old
+ * files.
  */
 final class RotatingFile implements LogOutput {
     private static final String TIME = "yyyy-MM-dd'T'HH-mm-ss.SSS";

@@ -4,8 +4,9 @@ package org.kvorum.logging;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Limits repeated lines. In each second, the first hundred lines with the same level and message are written, then every hundredth. Counters are indexed by
- * hash, so two messages may share one, and then slightly more lines are dropped.
+ * Limits repeated lines. In each second, the first hundred lines with the same level and message are written, then
+ * every hundredth. Counters are indexed by hash, so two messages may share one, and then slightly more lines are
+ * dropped.
  */
 final class Sampler {
     private static final int COUNTERS = 1024;

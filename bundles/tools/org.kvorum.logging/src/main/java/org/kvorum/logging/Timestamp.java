@@ -23,7 +23,9 @@ final class Timestamp {
         text.append('Z');
     }
 
-    /** Appends the date of a day. The computation uses years that start in March, so that the leap day is the last one. */
+    /**
+     * Appends the date of a day. The computation uses years that start in March, so that the leap day is the last one.
+     */
     private static void date(StringBuilder text, long epochDay) {
         long shifted = epochDay + 719_468;
         long era = Math.floorDiv(shifted, 146_097L);

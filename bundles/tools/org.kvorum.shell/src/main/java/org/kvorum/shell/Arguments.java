@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The arguments of a command of this bundle. The constructor removes {@code --json} and {@code --member NAME}, which all commands take; each command removes the
- * others as it reads them.
+ * The arguments of a command of this bundle. The constructor removes {@code --json} and {@code --member NAME}, which
+ * all commands take; each command removes the others as it reads them.
  */
 final class Arguments {
     private final List<String> rest;

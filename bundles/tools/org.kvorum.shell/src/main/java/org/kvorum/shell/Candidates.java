@@ -36,7 +36,8 @@ public final class Candidates {
     }
 
     /**
-     * Returns the words that are valid at an index. The terminal removes those that do not begin with the typed letters.
+     * Returns the words that are valid at an index. The terminal removes those that do not begin with the typed
+     * letters.
      *
      * @param words the words of the line, the command first
      * @param place the index; 0 is the command

@@ -116,7 +116,9 @@ final class ConfigVerb {
         }
     }
 
-    /** Applies the change before it stores it, since the Configuration Admin Service would only log an invalid value. */
+    /**
+     * Applies the change before it stores it, since the Configuration Admin Service would only log an invalid value.
+     */
     private Rows change(String member, String flag, Map<String, String> overrides) {
         try {
             settings.change(member, overrides);

@@ -13,13 +13,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of a console session. A thread of its own reads the connection, so that a closed connection is noticed while a command runs, and interrupts it. The
- * stream is read without a buffer, so that a command such as {@code txn} finds the lines after it.
+ * The input of a console session. A thread of its own reads the connection, so that a closed connection is noticed
+ * while a command runs, and interrupts it. The stream is read without a buffer, so that a command such as {@code txn}
+ * finds the lines after it.
  */
 final class ConsoleInput {
     private static final int PIECE = 4096;
 
-    /** The interval at which to check for free space in the pipe. After a hundred checks the connection is checked as well. */
+    /**
+     * The interval at which to check for free space in the pipe. After a hundred checks the connection is checked as
+     * well.
+     */
     private static final int PAUSE_MILLIS = 10;
 
     private final Socket connection;
@@ -87,7 +91,10 @@ final class ConsoleInput {
         }
     }
 
-    /** Waits for space in the pipe. A plain write would block while a command runs that reads nothing, and not notice a closed connection. */
+    /**
+     * Waits for space in the pipe. A plain write would block while a command runs that reads nothing, and not notice a
+     * closed connection.
+     */
     private void awaitRoom(int bytes, Runnable gone) throws IOException, InterruptedException {
         for (int pauses = 1; unread.available() + bytes > PIECE; pauses++) {
             if (ended.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {

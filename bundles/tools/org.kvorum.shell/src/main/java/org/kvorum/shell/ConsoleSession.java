@@ -17,7 +17,10 @@ import org.apache.felix.service.command.Job;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
 
-/** A console session on a connection: first the token, then one command on each line until {@code exit} or the end of the connection. */
+/**
+ * A console session on a connection: first the token, then one command on each line until {@code exit} or the end of
+ * the connection.
+ */
 final class ConsoleSession {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     static final String PROMPT = "kvorum> ";

@@ -15,7 +15,10 @@ import java.util.HexFormat;
 import java.util.Set;
 import javax.crypto.KeyGenerator;
 
-/** The secret that authenticates clients of the console. It is stored in a file that only its owner can read; a file that others can read is refused. */
+/**
+ * The secret that authenticates clients of the console. It is stored in a file that only its owner can read; a file
+ * that others can read is refused.
+ */
 final class ConsoleToken {
     /** The default name of the file, in the member's own directory. */
     static final String FILE = "console.token";
@@ -50,7 +53,10 @@ final class ConsoleToken {
         return new ConsoleToken(secret);
     }
 
-    /** Returns a random token. It comes from the JDK and not from the injected random generator, since it must be unpredictable. */
+    /**
+     * Returns a random token. It comes from the JDK and not from the injected random generator, since it must be
+     * unpredictable.
+     */
     private static String fresh() {
         try {
             var keys = KeyGenerator.getInstance("AES");

@@ -26,8 +26,9 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
- * The commands of the scope {@code kvorum}. Those of kvorumctl take its arguments and flags and run on the member itself; {@code --json} means
- * {@code -w json}. With several members in the framework, {@code --member NAME} or the session variable {@code kvorum.member} selects one.
+ * The commands of the scope {@code kvorum}. Those of kvorumctl take its arguments and flags and run on the member
+ * itself; {@code --json} means {@code -w json}. With several members in the framework, {@code --member NAME} or the
+ * session variable {@code kvorum.member} selects one.
  */
 @Component(
         service = KvorumCommands.class,

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console on a TCP socket, enabled by {@code --console-listen}. A client authenticates with the token of {@link ConsoleToken}. The protocol is plain text, so
- * that {@code nc} is a sufficient client.
+ * The console on a TCP socket, enabled by {@code --console-listen}. A client authenticates with the token of
+ * {@link ConsoleToken}. The protocol is plain text, so that {@code nc} is a sufficient client.
  */
 @Component(
         service = {},
@@ -53,7 +53,10 @@ public final class RemoteConsole {
     });
     private final @Nullable ServerSocket listener;
 
-    /** Opens the socket if it is configured. An invalid configuration is logged, and the member runs without the console. */
+    /**
+     * Opens the socket if it is configured. An invalid configuration is logged, and the member runs without the
+     * console.
+     */
     @Activate
     public RemoteConsole(
             BundleContext context, @Reference CommandProcessor processor, @Reference Environment environment) {

@@ -11,22 +11,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares Gogo's sessions: Kvorum's commands win over others of the same name, such as {@code watch}, unless the user has set {@code SCOPE}, and the Tab key
- * completes their arguments. The prompt is the same as that of {@link ConsoleSession}.
+ * Prepares Gogo's sessions: Kvorum's commands win over others of the same name, such as {@code watch}, unless the user
+ * has set {@code SCOPE}, and the Tab key completes their arguments. The prompt is the same as that of
+ * {@link ConsoleSession}.
  */
 @Component
 public final class SessionSetup implements CommandSessionListener {
     private static final Logger LOG = LoggerFactory.getLogger(SessionSetup.class);
     private static final String SCOPE = "SCOPE";
 
-    /** The value of {@code SCOPE} after the profile of Gogo's terminal has run. Sessions without a terminal run no profile and have no value. */
+    /**
+     * The value of {@code SCOPE} after the profile of Gogo's terminal has run. Sessions without a terminal run no
+     * profile and have no value.
+     */
     private static final String OF_THE_PROFILE = "gogo:*";
 
     private static final String PROMPT = "prompt";
     private static final String PROMPT_OF_THE_PROFILE = "g! ";
     private static final String NEXT_PROMPT = "secondary-prompt-pattern";
 
-    /** This one is padded to the width of the prompt, which never ends at a terminal without a size, such as that of a detached container. */
+    /**
+     * This one is padded to the width of the prompt, which never ends at a terminal without a size, such as that of a
+     * detached container.
+     */
     private static final String NEXT_PROMPT_OF_THE_PROFILE = "%M%P > ";
 
     private static final String CANDIDATES = ".kvorum.candidates";

@@ -16,7 +16,9 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.Exposition;
 
-/** {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix. */
+/**
+ * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix.
+ */
 final class TopVerb {
     static final String USAGE = "top [-d SECONDS] [-n TIMES]";
 
@@ -116,7 +118,10 @@ final class TopVerb {
         return rows.isEmpty() ? "" : '\n' + rows.table();
     }
 
-    /** Reads the metrics. Adds the requests per second since the last call to {@code rates}, and returns the CPU usage in percent of one core. */
+    /**
+     * Reads the metrics. Adds the requests per second since the last call to {@code rates}, and returns the CPU usage
+     * in percent of one core.
+     */
     private double take(Map<String, Double> rates) {
         var counts = new LinkedHashMap<String, Double>();
         double cpu = cpuSeconds;

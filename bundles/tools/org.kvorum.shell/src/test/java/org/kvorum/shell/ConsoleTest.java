@@ -31,7 +31,10 @@ import org.osgi.framework.BundleContext;
 
 /** Tests the console on a socket with the real Gogo. */
 final class ConsoleTest {
-    /** Shared by all tests, since the thread of an interrupted command may reset the streams after its session has ended. */
+    /**
+     * Shared by all tests, since the thread of an interrupted command may reset the streams after its session has
+     * ended.
+     */
     private static final ThreadIOImpl STREAMS = new ThreadIOImpl();
 
     @TempDir
@@ -185,7 +188,10 @@ final class ConsoleTest {
         return file;
     }
 
-    /** Sends all lines at once and returns the output. If the last command is {@code linger}, disconnects at once instead. */
+    /**
+     * Sends all lines at once and returns the output. If the last command is {@code linger}, disconnects at once
+     * instead.
+     */
     @SuppressWarnings("try") // a client that leaves early is closed early
     private String talk(String lines) throws Exception {
         try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -10,8 +10,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 
 /**
- * Makes known to gRPC how jetcd finds its endpoints. gRPC looks for that beside itself, where it sees nothing of another bundle; without this component a client
- * is refused with "Could not find a NameResolverProvider".
+ * Makes known to gRPC how jetcd finds its endpoints. gRPC looks for that beside itself, where it sees nothing of
+ * another bundle; without this component a client is refused with "Could not find a NameResolverProvider".
  */
 @Component(
         service = {},

@@ -21,7 +21,8 @@ import org.kvorum.bench.load.TxnLoad;
 import org.kvorum.bench.load.Values;
 
 /**
- * Counts the bytes that a server allocates for each request, as its own metrics report them. The numbers hardly depend on other work of the machine.
+ * Counts the bytes that a server allocates for each request, as its own metrics report them. The numbers hardly depend
+ * on other work of the machine.
  *
  * @param requests the number of requests of each load, which are measured after as many others
  * @param valueBytes size of each value

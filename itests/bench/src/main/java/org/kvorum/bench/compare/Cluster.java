@@ -20,8 +20,8 @@ import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
 
 /**
- * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they are stopped and started again. One
- * thread at a time.
+ * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they
+ * are stopped and started again. One thread at a time.
  */
 public final class Cluster implements AutoCloseable {
 
@@ -134,7 +134,10 @@ public final class Cluster implements AutoCloseable {
         void run(InetSocketAddress leader) throws IOException, InterruptedException;
     }
 
-    /** Kills the leader after it has done something, and returns the other members' addresses when they serve clients again. */
+    /**
+     * Kills the leader after it has done something, and returns the other members' addresses when they serve clients
+     * again.
+     */
     List<InetSocketAddress> loseLeader(Reign reign) throws IOException, InterruptedException {
         int leader = leader();
         reign.run(member(leader).address());

@@ -126,7 +126,10 @@ public final class Comparison {
         return values;
     }
 
-    /** In each round, starts each server on an empty data directory. One more start before the first round is not measured. */
+    /**
+     * In each round, starts each server on an empty data directory. One more start before the first round is not
+     * measured.
+     */
     public Measurements coldStart() throws IOException, InterruptedException {
         Measurements measurements = startMeasurements();
         for (ServerKind kind : rounds.servers()) {
@@ -242,7 +245,10 @@ public final class Comparison {
         return measurements;
     }
 
-    /** Measures the first seconds after a start. One turn of each server before the first round warms up the load generator. */
+    /**
+     * Measures the first seconds after a start. One turn of each server before the first round warms up the load
+     * generator.
+     */
     public Measurements cold(Cold cold) throws IOException, InterruptedException {
         warmUpGenerator(cold);
         Measurements measurements = cold.measurements();

@@ -14,8 +14,8 @@ import org.kvorum.bench.load.Trickle;
 import org.kvorum.bench.load.Values;
 
 /**
- * Measures how long a cluster accepts no writes after the loss of its leader. Puts are sent to the other members at a steady rate, and the leader is killed
- * or stopped. The result is the longest time without a successful put.
+ * Measures how long a cluster accepts no writes after the loss of its leader. Puts are sent to the other members at a
+ * steady rate, and the leader is killed or stopped. The result is the longest time without a successful put.
  *
  * @param losses the number of times the leader is stopped; after each one it is started again
  * @param departures the ways to stop the leader, used in turn
@@ -112,7 +112,10 @@ public record Failover(
         return values;
     }
 
-    /** Waits until there was no long gap for some time after the loss of the leader; returns {@code false} after a timeout. */
+    /**
+     * Waits until there was no long gap for some time after the loss of the leader; returns {@code false} after a
+     * timeout.
+     */
     private static boolean awaitCalm(Trickle trickle, long gone) {
         long since = gone;
         while (Ticks.nanos() - gone < LIMIT.toNanos()) {

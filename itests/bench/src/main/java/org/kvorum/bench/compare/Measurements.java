@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Stores numbers by row, server, round and metric, and formats them as a table with the median of each server and the median of the paired ratios. Each ratio
- * is computed within one round, in which both servers ran under the same conditions; then the median over the rounds is taken.
+ * Stores numbers by row, server, round and metric, and formats them as a table with the median of each server and the
+ * median of the paired ratios. Each ratio is computed within one round, in which both servers ran under the same
+ * conditions; then the median over the rounds is taken.
  */
 public final class Measurements {
 
@@ -39,7 +40,10 @@ public final class Measurements {
         return titled;
     }
 
-    /** Returns the medians of the 99th percentiles for each second of a load on a cold server; NaN for a second without requests, empty if it was not measured. */
+    /**
+     * Returns the medians of the 99th percentiles for each second of a load on a cold server; NaN for a second without
+     * requests, empty if it was not measured.
+     */
     public List<Double> latenciesBySecond(String load, String server) {
         List<Double> latencies = new ArrayList<>();
         for (int second = 1; ; second++) {

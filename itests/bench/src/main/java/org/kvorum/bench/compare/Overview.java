@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
 import org.kvorum.bench.load.Result;
 
 /**
- * Compares everything that users notice first, in one table: the memory of an idle server, the first seconds after a start, and the same server under full load
- * after a warm-up.
+ * Compares everything that users notice first, in one table: the memory of an idle server, the first seconds after a
+ * start, and the same server under full load after a warm-up.
  *
  * @param cold the load after a start
  * @param warm the names of the other loads

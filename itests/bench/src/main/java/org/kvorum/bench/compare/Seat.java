@@ -19,8 +19,8 @@ import org.kvorum.bench.h2.Security;
 record Seat(String name, int clientPort, int peerPort) {
 
     /**
-     * The ports are below the range for outgoing connections. Otherwise a member that connects to a dead one could get the dead member's port for its own
-     * end, connect to itself, and keep the port in use.
+     * The ports are below the range for outgoing connections. Otherwise a member that connects to a dead one could get
+     * the dead member's port for its own end, connect to itself, and keep the port in use.
      */
     private static final int PORT_MIN = 12_000;
 

@@ -6,9 +6,14 @@ import java.util.Map;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.env.system.SystemEnvironment;
 
-/** The main class of the virtual machine that runs one engine. Arguments: the engine's class, then those of the workload. Prints one figure on each line. */
+/**
+ * The main class of the virtual machine that runs one engine. Arguments: the engine's class, then those of the
+ * workload. Prints one figure on each line.
+ */
 final class EngineProcess {
-    /** The engines of the distribution. Their class names are not part of any interface, so they are listed only here. */
+    /**
+     * The engines of the distribution. Their class names are not part of any interface, so they are listed only here.
+     */
     static final Map<String, String> KNOWN = Map.of(
             "xodus", "org.kvorum.storage.xodus.XodusEngine",
             "mvstore", "org.kvorum.storage.mvstore.MvEngine",

@@ -22,8 +22,8 @@ import org.kvorum.bench.load.Ticks;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Measures one engine, from the first put to the last read, in its own JVM. Checks everything it reads, because a fast engine that loses
- * records is useless.
+ * Measures one engine, from the first put to the last read, in its own JVM. Checks everything it reads, because a fast
+ * engine that loses records is useless.
  */
 final class EngineRun {
     private static final int KEY_BYTES = 17;
@@ -203,7 +203,10 @@ final class EngineRun {
         return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getProcessCpuTime();
     }
 
-    /** Returns the heap size after two garbage collections; the first one may only find objects that the second one frees. */
+    /**
+     * Returns the heap size after two garbage collections; the first one may only find objects that the second one
+     * frees.
+     */
     private static long liveHeap() {
         var memory = ManagementFactory.getMemoryMXBean();
         memory.gc();

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC call on a connection, and the handling of its responses. A finished call may be opened again, so a client that sends one request after the other
- * needs only one object.
+ * A gRPC call on a connection, and the handling of its responses. A finished call may be opened again, so a client that
+ * sends one request after the other needs only one object.
  */
 public abstract class Call {
 
@@ -52,12 +52,18 @@ public abstract class Call {
      */
     protected abstract void onMessage(ByteBuf in, int offset, int length);
 
-    /** Returns whether {@link #onMessage} receives the bytes as they arrive, in pieces, including the five-byte prefix of each message. */
+    /**
+     * Returns whether {@link #onMessage} receives the bytes as they arrive, in pieces, including the five-byte prefix
+     * of each message.
+     */
     protected boolean wantsPieces() {
         return false;
     }
 
-    /** Called when the call has ended; no other event follows. A status other than 0 is a failure; its message may be empty. */
+    /**
+     * Called when the call has ended; no other event follows. A status other than 0 is a failure; its message may be
+     * empty.
+     */
     protected abstract void onClosed(int grpcStatus, String message);
 
     final void begin(Method method) {

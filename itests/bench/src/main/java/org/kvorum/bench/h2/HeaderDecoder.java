@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes response headers with Netty's HPACK decoder, and caches the results of short blocks.
  *
- * <p>A block with only indexed fields does not change the dynamic table, so the same bytes have the same meaning until another kind of block is decoded. A
- * server in a steady state sends only such blocks, for which the decoder is not needed.
+ * <p>A block with only indexed fields does not change the dynamic table, so the same bytes have the same meaning until
+ * another kind of block is decoded. A server in a steady state sends only such blocks, for which the decoder is not
+ * needed.
  */
 final class HeaderDecoder {
 
@@ -42,7 +43,10 @@ final class HeaderDecoder {
         return head;
     }
 
-    /** Returns the block's bytes and length as one number; 0 if the block is long, or has other fields than one-byte indexed ones. */
+    /**
+     * Returns the block's bytes and length as one number; 0 if the block is long, or has other fields than one-byte
+     * indexed ones.
+     */
     private static long keyOf(ByteBuf in, int length) {
         if (length == 0 || length > REMEMBERED_BYTES_MAX) {
             return 0;

@@ -11,9 +11,9 @@ import java.util.Map;
 /**
  * Request header blocks in HPACK (RFC 7541), encoded once per method and connection.
  *
- * <p>The first request of a method puts its fields into the server's dynamic table, later ones name them by index, as all common gRPC clients do. A request
- * then has seven bytes of headers, and the server's decoder has the same work as with a real client. If the server has no table, all fields are sent as
- * literals without indexing.
+ * <p>The first request of a method puts its fields into the server's dynamic table, later ones name them by index, as
+ * all common gRPC clients do. A request then has seven bytes of headers, and the server's decoder has the same work as
+ * with a real client. If the server has no table, all fields are sent as literals without indexing.
  */
 final class HeaderEncoder {
 
@@ -40,15 +40,18 @@ final class HeaderEncoder {
     }
 
     /**
-     * @param tableBytesMax the server's SETTINGS_HEADER_TABLE_SIZE; a table smaller than the default is left unused, since
-     *     using it would first need a size update
+     * @param tableBytesMax the server's SETTINGS_HEADER_TABLE_SIZE; a table smaller than the default is left unused,
+     *     since using it would first need a size update
      */
     HeaderEncoder(String authority, int tableBytesMax) {
         this.authority = authority;
         this.tableBytesMax = tableBytesMax < Frames.DEFAULT_HEADER_TABLE_BYTES ? 0 : Frames.DEFAULT_HEADER_TABLE_BYTES;
     }
 
-    /** Returns the header block that opens a call of {@code method}. The caller must send the blocks at once and in order. */
+    /**
+     * Returns the header block that opens a call of {@code method}. The caller must send the blocks at once and in
+     * order.
+     */
     byte[] block(Method method) {
         byte[] known = blocks.get(method);
         return known != null ? known : encode(method);

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of an HTTP/2 connection for gRPC calls. All methods run on the connection's event loop.
  *
- * <p>Frames are appended to one buffer. It is sent by {@link #flush()}, or automatically after received bytes have been processed, so that all reactions to
- * one segment cause one write.
+ * <p>Frames are appended to one buffer. It is sent by {@link #flush()}, or automatically after received bytes have been
+ * processed, so that all reactions to one segment cause one write.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write or close leads to channelInactive
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
@@ -83,7 +83,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         return channel.eventLoop();
     }
 
-    /** Opens a call that may send several messages. If the connection cannot accept it, the call ends soon afterwards, but not during this method. */
+    /**
+     * Opens a call that may send several messages. If the connection cannot accept it, the call ends soon afterwards,
+     * but not during this method.
+     */
     public void open(Call call, Method method) {
         assert channel.eventLoop().inEventLoop() && call.state == Call.State.IDLE;
         call.begin(method);

@@ -8,7 +8,10 @@ import org.kvorum.bench.h2.GrpcStatus;
 import org.kvorum.bench.h2.Http2Connection;
 import org.kvorum.bench.h2.Link;
 
-/** A client with one request in flight: sends the requests of its session and reports the responses to its worker. Runs on the link's loop. */
+/**
+ * A client with one request in flight: sends the requests of its session and reports the responses to its worker. Runs
+ * on the link's loop.
+ */
 final class Client extends Call {
 
     private final Worker worker;

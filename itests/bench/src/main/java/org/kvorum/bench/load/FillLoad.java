@@ -7,7 +7,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.bench.h2.Method;
 
-/** Writes each key of a key space once, in transactions or by single puts. Runs for a fixed number of operations: {@link #operations()}. */
+/**
+ * Writes each key of a key space once, in transactions or by single puts. Runs for a fixed number of operations:
+ * {@link #operations()}.
+ */
 public final class FillLoad implements Load {
 
     private final Keys keys;

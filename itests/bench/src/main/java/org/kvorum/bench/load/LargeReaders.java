@@ -24,8 +24,9 @@ import org.kvorum.bench.h2.Links;
 import org.kvorum.bench.h2.Method;
 
 /**
- * Clients that repeatedly read all keys with a prefix until they are closed. Of ten clients, four read by gRPC and four by the JSON gateway; two delete a
- * part of their own, with its previous values, and write it again. The responses are only counted.
+ * Clients that repeatedly read all keys with a prefix until they are closed. Of ten clients, four read by gRPC and four
+ * by the JSON gateway; two delete a part of their own, with its previous values, and write it again. The responses are
+ * only counted.
  */
 public final class LargeReaders implements AutoCloseable {
     private static final int KINDS = 5;

@@ -6,7 +6,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the clock, the operation counter and the CPU time of both processes at the same moment; the difference between two readings is a measurement. */
+/**
+ * Reads the clock, the operation counter and the CPU time of both processes at the same moment; the difference between
+ * two readings is a measurement.
+ */
 final class Meter {
 
     private final LongSupplier operations;

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param operations the number of successful operations in that interval
  * @param errors the errors by gRPC status, including those before the measured interval
  * @param latencies the latencies of the operations, in nanoseconds
- * @param bySecond the latencies by the second of the interval in which the request was due, for the first two minutes; empty for loads that do not record it
+ * @param bySecond the latencies by the second of the interval in which the request was due, for the first two minutes;
+ *     empty for loads that do not record it
  * @param serverCpuMicros the server's CPU time in that interval, or null if its process is unknown
  * @param server the server's total usage at the end, or null
  * @param clientCpuMicros this process' CPU time in that interval

@@ -6,8 +6,8 @@ import org.kvorum.bench.h2.Method;
 import org.kvorum.bench.h2.Payload;
 
 /**
- * The requests of one client, which waits for each response before the next request. Used on one event loop; the calls have the order {@code method},
- * {@code writeTo}, {@code answer}.
+ * The requests of one client, which waits for each response before the next request. Used on one event loop; the calls
+ * have the order {@code method}, {@code writeTo}, {@code answer}.
  */
 public interface Session extends Payload {
 

@@ -21,10 +21,11 @@ import org.kvorum.bench.h2.Links;
 import org.kvorum.bench.h2.Method;
 
 /**
- * Sends puts to some members of a cluster at a fixed interval, without waiting for earlier ones, and records the times of successful responses. A put without
- * a response in time is cancelled.
+ * Sends puts to some members of a cluster at a fixed interval, without waiting for earlier ones, and records the times
+ * of successful responses. A put without a response in time is cancelled.
  *
- * <p>So the resolution of the record is the interval, and a lost request does not prevent a writer from noticing that the cluster accepts writes again.
+ * <p>So the resolution of the record is the interval, and a lost request does not prevent a writer from noticing that
+ * the cluster accepts writes again.
  */
 public final class Trickle implements AutoCloseable {
 

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.kvorum.bench.h2.Method;
 
 /**
- * Compare-and-swap: puts the key if its mod revision is the last one seen, otherwise reads it. Each client has its own keys, so all compares succeed after
- * the first round.
+ * Compare-and-swap: puts the key if its mod revision is the last one seen, otherwise reads it. Each client has its own
+ * keys, so all compares succeed after the first round.
  */
 public final class TxnLoad implements Load {
 

@@ -21,8 +21,9 @@ import org.kvorum.bench.h2.Method;
 /**
  * One put, many watchers: measures the cost of a delivered event, and the time until the last watcher has received it.
  *
- * <p>All watchers watch one key. The value of each put starts with its number, so that an event can be matched with its put without waiting for the put's
- * response. The next put follows when the last watcher has received the event. An object can be used for one run.
+ * <p>All watchers watch one key. The value of each put starts with its number, so that an event can be matched with its
+ * put without waiting for the put's response. The next put follows when the last watcher has received the event. An
+ * object can be used for one run.
  */
 public final class WatchFanout {
 

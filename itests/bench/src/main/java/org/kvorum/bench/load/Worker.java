@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.kvorum.bench.h2.Link;
 
-/** Runs the clients of one event loop and counts their operations. Everything except {@link #completed()} runs on that loop. */
+/**
+ * Runs the clients of one event loop and counts their operations. Everything except {@link #completed()} runs on that
+ * loop.
+ */
 final class Worker {
 
     private static final long LATENCY_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
@@ -68,7 +71,10 @@ final class Worker {
         return latencies;
     }
 
-    /** Returns the latencies by the second of the measurement in which the request was due; only of the first two minutes. */
+    /**
+     * Returns the latencies by the second of the measurement in which the request was due; only of the first two
+     * minutes.
+     */
     List<Histogram> seconds() {
         return seconds;
     }

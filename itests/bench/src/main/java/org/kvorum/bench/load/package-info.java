@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The loads with their requests and checks, and the engine that runs them with a number of clients and measures them. */
+/**
+ * The loads with their requests and checks, and the engine that runs them with a number of clients and measures them.
+ */
 @NullMarked
 package org.kvorum.bench.load;
 

@@ -3,7 +3,10 @@ package org.kvorum.checker.history;
 
 import org.kvorum.bytes.Bytes;
 
-/** A condition of a transaction on every key of a range; {@code value} is used for the target VALUE, {@code number} for all others. */
+/**
+ * A condition of a transaction on every key of a range; {@code value} is used for the target VALUE, {@code number} for
+ * all others.
+ */
 public record Compare(Target target, Result result, KeyRange range, long number, Bytes value) {
     /** The property of the key to compare. */
     public enum Target {

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything that a set of clients did and saw. No other client may write to the store meanwhile; only the store itself may, when a lease expires.
+ * Everything that a set of clients did and saw. No other client may write to the store meanwhile; only the store itself
+ * may, when a lease expires.
  *
  * @param startRevision the store's revision before the first operation; 1 for a fresh store
  * @param startKvs the keys at that revision, in order

@@ -17,7 +17,10 @@ public final class HistoryPage {
 
     private HistoryPage() {}
 
-    /** Returns the operations that overlap with the given ones in time, and the last {@code around} answered before them. */
+    /**
+     * Returns the operations that overlap with the given ones in time, and the last {@code around} answered before
+     * them.
+     */
     public static List<Operation> near(History history, Collection<Operation> culprits, int around) {
         if (culprits.isEmpty()) {
             return history.operations();
@@ -57,8 +60,8 @@ public final class HistoryPage {
     }
 
     /**
-     * Returns an HTML page with a row for each client, a bar for each operation (green: answered, grey: refused, yellow: unknown, red: culprit), and the text
-     * lines below.
+     * Returns an HTML page with a row for each client, a bar for each operation (green: answered, grey: refused,
+     * yellow: unknown, red: culprit), and the text lines below.
      */
     public static String html(String title, Collection<Operation> operations, Collection<Operation> culprits) {
         Set<Operation> marked = new HashSet<>(culprits);

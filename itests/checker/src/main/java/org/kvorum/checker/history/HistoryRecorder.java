@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Records a history while it happens. Thread-safe. Operations without an answer when the history is read have an unknown outcome. */
+/**
+ * Records a history while it happens. Thread-safe. Operations without an answer when the history is read have an
+ * unknown outcome.
+ */
 public final class HistoryRecorder {
     private final List<Operation> operations = new ArrayList<>();
     private final Map<Integer, Watch> watches = new TreeMap<>();

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text form of a history: one line for each operation, watch and message. Lines may have any order, except that a watch must precede its messages. A line that starts with # is
- * a comment.
+ * The text form of a history: one line for each operation, watch and message. Lines may have any order, except that a
+ * watch must precede its messages. A line that starts with # is a comment.
  *
  * <pre>
  * start 1 ()

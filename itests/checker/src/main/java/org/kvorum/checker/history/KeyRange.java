@@ -4,7 +4,8 @@ package org.kvorum.checker.history;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The keys from {@code key} (inclusive) to {@code end} (exclusive); an empty end means the one key, an end of one zero byte means all keys from {@code key} on.
+ * The keys from {@code key} (inclusive) to {@code end} (exclusive); an empty end means the one key, an end of one zero
+ * byte means all keys from {@code key} on.
  */
 public record KeyRange(Bytes key, Bytes end) {
     private static final Bytes ZERO = Bytes.of((byte) 0);

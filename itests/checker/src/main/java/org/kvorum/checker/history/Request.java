@@ -35,7 +35,10 @@ public sealed interface Request {
     /** Deletes a range. */
     record Delete(KeyRange range, boolean prevKv) implements Request {}
 
-    /** Runs {@code success} if all conditions hold, otherwise {@code failure}; both may contain ranges, puts, deletes and transactions. */
+    /**
+     * Runs {@code success} if all conditions hold, otherwise {@code failure}; both may contain ranges, puts, deletes
+     * and transactions.
+     */
     record Txn(List<Compare> compares, List<Request> success, List<Request> failure) implements Request {
         /** Takes copies. */
         public Txn {
@@ -44,7 +47,9 @@ public sealed interface Request {
             failure = List.copyOf(failure);
         }
 
-        /** Returns whether a member may answer from its own state: there are no writes, and all reads are serializable. */
+        /**
+         * Returns whether a member may answer from its own state: there are no writes, and all reads are serializable.
+         */
         public boolean isSerializable() {
             return serializable(success) && serializable(failure);
         }

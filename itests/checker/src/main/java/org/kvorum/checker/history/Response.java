@@ -4,7 +4,9 @@ package org.kvorum.checker.history;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An answer of the store; {@code revision} is that of the header (0 if etcd sends none, as in a nested transaction). */
+/**
+ * An answer of the store; {@code revision} is that of the header (0 if etcd sends none, as in a nested transaction).
+ */
 public sealed interface Response {
     /** Returns the revision of the header. */
     long revision();

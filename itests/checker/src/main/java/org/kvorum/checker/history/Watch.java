@@ -4,7 +4,8 @@ package org.kvorum.checker.history;
 import java.util.List;
 
 /**
- * A watch with all its messages, in the order of their arrival. If a client resumes after a broken stream, that is a new watch with the next start revision.
+ * A watch with all its messages, in the order of their arrival. If a client resumes after a broken stream, that is a
+ * new watch with the next start revision.
  *
  * @param startRevision the requested revision; 0 for everything after the creation
  */

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Builds the example as a separate project, with the Maven of this build and without a network. Kvorum's artifacts come from the repository in the target
- * folder, all others from the local repository of this build.
+ * Builds the example as a separate project, with the Maven of this build and without a network. Kvorum's artifacts come
+ * from the repository in the target folder, all others from the local repository of this build.
  */
 final class ExampleBuild {
     private static final int MINUTES_MAX = 9;

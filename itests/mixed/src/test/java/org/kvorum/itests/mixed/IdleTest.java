@@ -11,7 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd closes a stream that is silent for five seconds. The streams between two followers carry nothing but the heartbeats of the link. */
+/**
+ * etcd closes a stream that is silent for five seconds. The streams between two followers carry nothing but the
+ * heartbeats of the link.
+ */
 @WithEtcd
 class IdleTest {
     private static final Duration IDLE = Duration.ofSeconds(Long.getLong("kvorum.mixed.idle", 12));

@@ -32,14 +32,20 @@ enum Kind {
         return release;
     }
 
-    /** Returns flags for frequent snapshots with few log entries after them, so that a member that was away briefly needs a snapshot. */
+    /**
+     * Returns flags for frequent snapshots with few log entries after them, so that a member that was away briefly
+     * needs a snapshot.
+     */
     List<String> eagerSnapshots() {
         return List.of(
                 "--snapshot-count=100",
                 release.equals("3.5") ? "--experimental-snapshot-catchup-entries=10" : "--snapshot-catchup-entries=10");
     }
 
-    /** Returns flags that make an etcd member compare its keys with the others all the time, and raise an alarm if they differ. */
+    /**
+     * Returns flags that make an etcd member compare its keys with the others all the time, and raise an alarm if they
+     * differ.
+     */
     List<String> suspicious() {
         if (this == KVORUM) {
             return List.of();

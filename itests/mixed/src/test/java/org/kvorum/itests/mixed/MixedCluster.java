@@ -109,7 +109,8 @@ final class MixedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the other program on the data directory of a stopped member, with the same flags, and waits until it has caught up.
+     * Starts the other program on the data directory of a stopped member, with the same flags, and waits until it has
+     * caught up.
      */
     void replaceProgram(MixedMember member, Kind by) throws Exception {
         member.become(by);

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.FreePorts;
 
-/** The process of a member of either kind. Its ports and its data stay the same after a restart, even with the other program. */
+/**
+ * The process of a member of either kind. Its ports and its data stay the same after a restart, even with the other
+ * program.
+ */
 final class MixedMember implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(3);
     private static final int LOG_LINES = 30;

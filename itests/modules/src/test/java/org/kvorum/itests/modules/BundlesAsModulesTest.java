@@ -16,9 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The requirements for every bundle: it is a module with the same name and the same exports, and provides the same services. */
+/**
+ * The requirements for every bundle: it is a module with the same name and the same exports, and provides the same
+ * services.
+ */
 class BundlesAsModulesTest {
-    /** The bundles with only tests, and those that only work in a framework, because they need libraries that are not modules. */
+    /**
+     * The bundles with only tests, and those that only work in a framework, because they need libraries that are not
+     * modules.
+     */
     private static final Set<String> NO_MODULES = Set.of(
             "org.kvorum.arch", "org.kvorum.configadmin", "org.kvorum.health", "org.kvorum.jetcd", "org.kvorum.shell");
 

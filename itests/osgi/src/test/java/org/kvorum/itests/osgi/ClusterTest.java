@@ -10,7 +10,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Several frameworks in one virtual machine form a cluster, which proves that members share nothing through static fields. */
+/**
+ * Several frameworks in one virtual machine form a cluster, which proves that members share nothing through static
+ * fields.
+ */
 class ClusterTest {
     @TempDir
     private Path directory;

@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import org.ops4j.pax.exam.Option;
 
-/** The Pax Exam options for tests inside a framework: the distribution's bundles, the settings of a member, and the test libraries. */
+/**
+ * The Pax Exam options for tests inside a framework: the distribution's bundles, the settings of a member, and the test
+ * libraries.
+ */
 final class DistributionOptions {
     private DistributionOptions() {}
 

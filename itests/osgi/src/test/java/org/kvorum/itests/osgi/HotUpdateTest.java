@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 
 /**
- * Bundles are stopped, started, updated and refreshed while one client writes and another watches. The member keeps running, no acknowledged write is lost,
- * and no event is missed.
+ * Bundles are stopped, started, updated and refreshed while one client writes and another watches. The member keeps
+ * running, no acknowledged write is lost, and no event is missed.
  */
 class HotUpdateTest {
     private static final int WRITES = 100;
@@ -187,7 +187,9 @@ class HotUpdateTest {
         assertThat(framework.exit()).isNotDone();
     }
 
-    /** Checks that every revision from the first one on has its event, once and in order. All writes are watched ones. */
+    /**
+     * Checks that every revision from the first one on has its event, once and in order. All writes are watched ones.
+     */
     private static void assertNoGap(SeenEvents seen, List<Writer.Write> acknowledged, long last) {
         var events = seen.events();
         // when the server stops, the stream ends with this error, and the watcher reconnects

@@ -10,7 +10,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 
-/** A client of the JSON gateway that needs only the JDK, for tests inside a framework, where other clients are missing. */
+/**
+ * A client of the JSON gateway that needs only the JDK, for tests inside a framework, where other clients are missing.
+ */
 final class JsonClient {
     private final HttpClient http = HttpClient.newHttpClient();
     private final String clientUrl;

@@ -28,8 +28,8 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * A Felix framework with the distribution's bundles, each with its own class loader, and with the launcher's additions: settings as properties, and a service
- * for ending the process. Here that service only records the exit status.
+ * A Felix framework with the distribution's bundles, each with its own class loader, and with the launcher's additions:
+ * settings as properties, and a service for ending the process. Here that service only records the exit status.
  */
 final class KvorumFramework implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -190,7 +190,10 @@ class PlatformTest {
         }
     }
 
-    /** Returns whether the put succeeded. Requests to a leader that is handing over may be lost; then the client receives an error. */
+    /**
+     * Returns whether the put succeeded. Requests to a leader that is handing over may be lost; then the client
+     * receives an error.
+     */
     private static boolean isPut(EtcdClient client, String key, String value) throws Exception {
         try {
             client.put(key, value);

@@ -25,7 +25,10 @@ import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 
-/** The distribution as seen by another bundle: all bundles resolve, start and offer their services, in versions that others can import. */
+/**
+ * The distribution as seen by another bundle: all bundles resolve, start and offer their services, in versions that
+ * others can import.
+ */
 @RunWith(PaxExam.class)
 @ExamReactorStrategy(PerClass.class)
 public class ProvisioningIT extends ContainerFixture {

@@ -19,7 +19,10 @@ import org.kvorum.itests.support.FreePorts;
  * @param flags additional flags
  */
 record Seat(String name, Path folder, String clientUrl, String peerUrl, Map<String, String> flags) {
-    /** Returns a seat with free ports on a loopback address that no other test uses, and that outgoing connections do not use. */
+    /**
+     * Returns a seat with free ports on a loopback address that no other test uses, and that outgoing connections do
+     * not use.
+     */
     static Seat free(Path parent, String name) {
         var random = ThreadLocalRandom.current();
         return at(

@@ -52,7 +52,9 @@ final class SeenEvents implements Watch.Listener {
         return List.copyOf(errors);
     }
 
-    /** Waits until the recorded events satisfy the condition, and returns them; after a timeout, returns them anyway. */
+    /**
+     * Waits until the recorded events satisfy the condition, and returns them; after a timeout, returns them anyway.
+     */
     synchronized List<Event> await(Predicate<List<Event>> enough) throws InterruptedException {
         long end = System.nanoTime() + KvorumFramework.PATIENCE.toNanos();
         while (!enough.test(events)) {

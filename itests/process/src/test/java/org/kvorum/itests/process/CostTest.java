@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Counts what does not depend on the speed of the machine, to notice when a member becomes more expensive. If a change is worth its price, raise the number and say
- * why in the commit; if it saves something, lower it.
+ * Counts what does not depend on the speed of the machine, to notice when a member becomes more expensive. If a change
+ * is worth its price, raise the number and say why in the commit; if it saves something, lower it.
  */
 class CostTest {
     /** With the first compiler only, which removes no allocations. */

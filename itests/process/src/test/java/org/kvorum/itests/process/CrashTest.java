@@ -32,16 +32,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Kills the member at random moments while clients write. After each restart, every acknowledged write exists completely, and no revision is used twice.
+ * Kills the member at random moments while clients write. After each restart, every acknowledged write exists
+ * completely, and no revision is used twice.
  *
- * <p>{@code -Dkvorum.crash.rounds=N} sets the number of kills and the number of fail points, {@code -Dkvorum.seed=N} their times and order.
+ * <p>{@code -Dkvorum.crash.rounds=N} sets the number of kills and the number of fail points, {@code -Dkvorum.seed=N}
+ * their times and order.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS) // it may be configured to run for hours
 class CrashTest {
     private static final int ROUNDS = Integer.getInteger("kvorum.crash.rounds", 20);
     private static final int ROUNDS_WITH_SMALL_SNAPSHOTS = Math.max(1, ROUNDS / 5);
 
-    /** The fail points that a lone member reaches while clients write, and while its history and its log are compacted. */
+    /**
+     * The fail points that a lone member reaches while clients write, and while its history and its log are compacted.
+     */
     private static final List<String> FAIL_POINTS = List.of(
             "raftBeforeLeaderSend",
             "raftBeforeSave",
@@ -78,7 +82,9 @@ class CrashTest {
     private final long seed = Long.getLong("kvorum.seed", System.nanoTime());
     private final Random random = new Random(seed);
 
-    /** The revision of each key's acknowledged write; for overwritten keys, the highest acknowledged sequence number. */
+    /**
+     * The revision of each key's acknowledged write; for overwritten keys, the highest acknowledged sequence number.
+     */
     private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
 
     private final Map<String, Long> acknowledgedSequence = new ConcurrentHashMap<>();
@@ -214,7 +220,10 @@ class CrashTest {
             }
         }
 
-        /** Waits as long as the member is running. Otherwise a cancelled put could be applied after the next write to the same key. */
+        /**
+         * Waits as long as the member is running. Otherwise a cancelled put could be applied after the next write to
+         * the same key.
+         */
         private PutResponse answer(CompletableFuture<PutResponse> put) throws Exception {
             while (true) {
                 try {

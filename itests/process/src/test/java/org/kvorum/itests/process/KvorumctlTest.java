@@ -52,7 +52,10 @@ class KvorumctlTest {
             throw new AssertionError("no " + pattern + " in " + Files.readString(output));
         }
 
-        /** Interrupts the command, like Ctrl-C. A shell makes its background processes and their children ignore SIGINT; those receive SIGTERM. */
+        /**
+         * Interrupts the command, like Ctrl-C. A shell makes its background processes and their children ignore SIGINT;
+         * those receive SIGTERM.
+         */
         int interrupt() throws IOException, InterruptedException {
             new ProcessBuilder("kill", ignoresInterrupts() ? "-TERM" : "-INT", Long.toString(process.pid()))
                     .start()

@@ -18,16 +18,19 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.FreePorts;
 
 /**
- * The process of one member, with a minimal environment, as under a supervisor. It can be started again after it has ended; each start has its own log file.
- * The process ends with the virtual machine that started it.
+ * The process of one member, with a minimal environment, as under a supervisor. It can be started again after it has
+ * ended; each start has its own log file. The process ends with the virtual machine that started it.
  *
- * <p>{@code -Dkvorum.program=FILE} starts another program than the script in the repository's root folder: an installed copy, or etcd. {@code -Dkvorum.java.opts=OPTIONS}
- * replaces the options of its JVM.
+ * <p>{@code -Dkvorum.program=FILE} starts another program than the script in the repository's root folder: an installed
+ * copy, or etcd. {@code -Dkvorum.java.opts=OPTIONS} replaces the options of its JVM.
  */
 public final class MemberProcess implements AutoCloseable {
     private static final Duration START_PATIENCE = Duration.ofMinutes(5);
 
-    /** Most members of these tests live for seconds. The second compiler would use half of the processor time, and never pay off. */
+    /**
+     * Most members of these tests live for seconds. The second compiler would use half of the processor time, and never
+     * pay off.
+     */
     private static final String JAVA_OPTIONS = System.getProperty("kvorum.java.opts", "-XX:TieredStopAtLevel=1");
 
     private final Path directory;
@@ -66,7 +69,9 @@ public final class MemberProcess implements AutoCloseable {
         variables = Map.copyOf(next);
     }
 
-    /** Changes the program of the next start, for example to a script that sets limits and then runs {@link #program()}. */
+    /**
+     * Changes the program of the next start, for example to a script that sets limits and then runs {@link #program()}.
+     */
     public void setProgram(Path next) {
         program = next;
     }

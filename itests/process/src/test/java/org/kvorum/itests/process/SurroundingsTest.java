@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process;
 
-import jdk.jfr.consumer.RecordingFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,7 +107,10 @@ class SurroundingsTest {
                 .contains("raise the limit of file descriptors", "\"limit\":60");
     }
 
-    /** As in a container with a read-only file system. Felix File Install would try forever to create a folder, and block the other platform bundles. */
+    /**
+     * As in a container with a read-only file system. Felix File Install would try forever to create a folder, and
+     * block the other platform bundles.
+     */
     @Test
     void theConsoleWorksWithoutATemporaryFolder() throws Exception {
         var file = Files.createFile(directory.resolve("no-folder"));

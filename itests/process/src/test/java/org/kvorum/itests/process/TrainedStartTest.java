@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
 class TrainedStartTest {
-    /** Some methods wait for classes that a single idle member does not initialize, or the training calls them too rarely. */
+    /**
+     * Some methods wait for classes that a single idle member does not initialize, or the training calls them too
+     * rarely.
+     */
     private static final double MISSING_PART_MAX = 0.1;
 
     @TempDir
@@ -48,7 +51,10 @@ class TrainedStartTest {
         }
     }
 
-    /** A method of the cache needs its profile before its callers are optimized, at 50,000 calls. By default, the JVM waits for 250,000. */
+    /**
+     * A method of the cache needs its profile before its callers are optimized, at 50,000 calls. By default, the JVM
+     * waits for 250,000.
+     */
     @Test
     void frequentRequestsAreProfiledForTheOptimizingCompiler() throws Exception {
         var compilations = directory.resolve("compilations");

@@ -62,7 +62,9 @@ final class ArchivesTest {
         }
     }
 
-    /** The archives are reproducible: the same jars give the same bytes, on any machine, by any user and at any time. */
+    /**
+     * The archives are reproducible: the same jars give the same bytes, on any machine, by any user and at any time.
+     */
     @Test
     void contentIsIndependentOfTheBuilderAndTheTime() {
         for (var entries : List.of(archive, laidDown, control)) {

@@ -78,7 +78,10 @@ record BuiltBundle(String artifactId, Path jar, Domain manifest) {
         return manifest.getParameters(name);
     }
 
-    /** Returns the clauses of one namespace in Require-Capability or Provide-Capability; bnd marks repeated keys with a tilde. */
+    /**
+     * Returns the clauses of one namespace in Require-Capability or Provide-Capability; bnd marks repeated keys with a
+     * tilde.
+     */
     List<Attrs> capabilities(String header, String namespace) {
         return parameters(header).entrySet().stream()
                 .filter(clause -> clause.getKey().replace("~", "").equals(namespace))

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the Karaf features contain the bundles of the distribution. The build of the features checks that they resolve. */
+/**
+ * Checks that the Karaf features contain the bundles of the distribution. The build of the features checks that they
+ * resolve.
+ */
 final class FeaturesTest {
     private static final Path FEATURES = BuiltBundle.ROOT.resolve("distro/karaf/src/main/feature/features.xml");
 
@@ -65,8 +68,8 @@ final class FeaturesTest {
      */
     private record Artifact(String groupId, String artifactId, String classifier, String version) {
         /**
-         * Returns the element for the features' file. Libraries are used if they are available already; native code, which no bundle imports, must be
-         * requested.
+         * Returns the element for the features' file. Libraries are used if they are available already; native code,
+         * which no bundle imports, must be requested.
          */
         String element() {
             var wanted = groupId.equals("org.kvorum") || !classifier.isEmpty();

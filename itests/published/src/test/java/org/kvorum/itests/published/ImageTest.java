@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
-/** Reads the image like a container runtime: index, manifest, configuration and layers, each identified by its digest. */
+/**
+ * Reads the image like a container runtime: index, manifest, configuration and layers, each identified by its digest.
+ */
 final class ImageTest {
     private static final Path LAYOUT = BuiltBundle.ROOT.resolve("distro/image/target/oci");
 

@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The packages that a bundle can work without, with the effect of their absence. An optional import without an explanation could hide a missing bundle. */
+/**
+ * The packages that a bundle can work without, with the effect of their absence. An optional import without an
+ * explanation could hide a missing bundle.
+ */
 final class OptionalImports {
     private static final String ANY = "*";
 

@@ -9,7 +9,10 @@ import aQute.bnd.osgi.EmbeddedResource;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The roles of a type's implementers, read from its class file. The annotations have class retention, so reflection does not see them. */
+/**
+ * The roles of a type's implementers, read from its class file. The annotations have class retention, so reflection
+ * does not see them.
+ */
 record TypeRole(String name, boolean isInterface, boolean isPublic, Set<String> roles) {
     private static final Set<String> ROLES = Set.of("ProviderType", "ConsumerType");
 
@@ -37,7 +40,10 @@ record TypeRole(String name, boolean isInterface, boolean isPublic, Set<String> 
         }
     }
 
-    /** Returns the names of the enclosing types; a member of an interface is public even if the interface is not visible. */
+    /**
+     * Returns the names of the enclosing types; a member of an interface is public even if the interface is not
+     * visible.
+     */
     Set<String> enclosing() {
         var found = new TreeSet<String>();
         for (int end = name.lastIndexOf('$'); end > 0; end = name.lastIndexOf('$', end - 1)) {

@@ -16,11 +16,17 @@ import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.xml.sax.SAXException;
 
-/** Prints the slowest test classes of a build, and the tests that it has skipped. Maven then prints the time of each module. */
+/**
+ * Prints the slowest test classes of a build, and the tests that it has skipped. Maven then prints the time of each
+ * module.
+ */
 public final class Summary {
     private static final int SLOWEST = 15;
 
-    /** The folders from the top of the project to a report, such as {@code bundles/base/NAME/target/surefire-reports/FILE}. */
+    /**
+     * The folders from the top of the project to a report, such as
+     * {@code bundles/base/NAME/target/surefire-reports/FILE}.
+     */
     private static final int DEPTH_MAX = 6;
 
     private final Map<String, Double> seconds = new TreeMap<>();

@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds free ports below the range for outgoing connections, so that no connection takes them before the member does. Each port is returned only once, so that
- * no other test gets it meanwhile. Thread-safe.
+ * Finds free ports below the range for outgoing connections, so that no connection takes them before the member does.
+ * Each port is returned only once, so that no other test gets it meanwhile. Thread-safe.
  */
 public final class FreePorts {
     private static final int PORT_MIN = 12_000;

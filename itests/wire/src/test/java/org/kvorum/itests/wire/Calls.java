@@ -41,7 +41,10 @@ import org.kvorum.rpc.service.MaintenanceService;
 import org.kvorum.rpc.service.WatchService;
 import org.kvorum.rpc.service.WatchTimes;
 
-/** Shows how a service has understood a request: by everything that it then asks of the member, and answers to the client. */
+/**
+ * Shows how a service has understood a request: by everything that it then asks of the member, and answers to the
+ * client.
+ */
 final class Calls {
     private final List<String> record = new ArrayList<>();
     private final Random random = new Random(1);
@@ -61,7 +64,10 @@ final class Calls {
                 new ElectionService(member, environment));
     }
 
-    /** Returns the calls that follow from the request. Throws {@link WireFormatException} if the service refuses its format. */
+    /**
+     * Returns the calls that follow from the request. Throws {@link WireFormatException} if the service refuses its
+     * format.
+     */
     List<String> after(RpcMethod method, Bytes request) {
         record.clear();
         random.setSeed(1);

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.rpc.call.ClientMemory;
 
-/** A connection to a server, without a socket. When it is closed, all its memory must be free again, and all buffers released. */
+/**
+ * A connection to a server, without a socket. When it is closed, all its memory must be free again, and all buffers
+ * released.
+ */
 final class Connection implements AutoCloseable {
     static final int MEMORY_BYTES = 256 << 20;
 

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs the seeds of each fuzz target, and the inputs that Jazzer has found: {@code corpus} has one in each line, in Base64. */
+/**
+ * Runs the seeds of each fuzz target, and the inputs that Jazzer has found: {@code corpus} has one in each line, in
+ * Base64.
+ */
 class CorpusTest {
     @TestFactory
     Stream<DynamicTest> everyInputPasses() {

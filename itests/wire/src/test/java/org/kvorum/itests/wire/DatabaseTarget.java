@@ -18,8 +18,9 @@ import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
 
 /**
- * Pages of the database. The input is a list of changes to a valid file without Kvorum's checksum, as etcd writes it. The file is read as a snapshot and opened
- * as a store. A store that opens must be readable, must take a write, and must open again.
+ * Pages of the database. The input is a list of changes to a valid file without Kvorum's checksum, as etcd writes it.
+ * The file is read as a snapshot and opened as a store. A store that opens must be readable, must take a write, and
+ * must open again.
  */
 final class DatabaseTarget implements FuzzTarget {
     private static final int PAGE = 4096;

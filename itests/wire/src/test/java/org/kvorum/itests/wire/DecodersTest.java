@@ -44,8 +44,9 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
 import org.kvorum.proto.walpb.RecordProto;
 
 /**
- * Differential fuzzing: each hand-written decoder refuses the inputs that protobuf refuses, and understands every other input like its canonical form, which
- * protobuf makes. {@code -Dkvorum.seed} and {@code -Dkvorum.inputs} choose other and more inputs.
+ * Differential fuzzing: each hand-written decoder refuses the inputs that protobuf refuses, and understands every other
+ * input like its canonical form, which protobuf makes. {@code -Dkvorum.seed} and {@code -Dkvorum.inputs} choose other
+ * and more inputs.
  */
 class DecodersTest {
     private static final long SEED = Long.getLong("kvorum.seed", 1);

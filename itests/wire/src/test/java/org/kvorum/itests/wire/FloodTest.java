@@ -18,7 +18,10 @@ import org.junit.jupiter.api.TestFactory;
 class FloodTest {
     private static final int SIZE = 1024;
 
-    /** An input of four times the length takes four times the steps if the cost is linear, and up to sixteen times if it is quadratic. */
+    /**
+     * An input of four times the length takes four times the steps if the cost is linear, and up to sixteen times if it
+     * is quadratic.
+     */
     @TestFactory
     Stream<DynamicTest> stepsAreLinearInTheInput() {
         var steps = new Steps();

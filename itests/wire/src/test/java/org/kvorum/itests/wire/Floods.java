@@ -23,7 +23,10 @@ import java.util.stream.IntStream;
 import org.kvorum.itests.wire.FramesTarget.Echo;
 import org.kvorum.rpc.http2.GrpcLimits;
 
-/** Inputs in which the client chooses two factors. Each method that is not private sends one whose length is proportional to {@code n}, and expects to be served. */
+/**
+ * Inputs in which the client chooses two factors. Each method that is not private sends one whose length is
+ * proportional to {@code n}, and expects to be served.
+ */
 final class Floods {
     private Floods() {}
 

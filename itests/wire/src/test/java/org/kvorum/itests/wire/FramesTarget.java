@@ -18,8 +18,9 @@ import org.kvorum.rpc.http2.Http2Connection;
 import org.kvorum.rpc.http2.Request;
 
 /**
- * A connection of HTTP/2 whose calls and pages repeat their requests. After the preface, the input is either the bytes on the wire, or a list of frames with headers of
- * four bytes, between which time may pass. The answer must consist of whole frames of a legal size.
+ * A connection of HTTP/2 whose calls and pages repeat their requests. After the preface, the input is either the bytes
+ * on the wire, or a list of frames with headers of four bytes, between which time may pass. The answer must consist of
+ * whole frames of a legal size.
  */
 final class FramesTarget implements FuzzTarget {
     static final int DATA = 0,

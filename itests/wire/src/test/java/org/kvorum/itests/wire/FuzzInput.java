@@ -7,7 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** Reads the choices of a fuzz target from its input. After the end, all numbers are 0, so every input has a meaning. */
+/**
+ * Reads the choices of a fuzz target from its input. After the end, all numbers are 0, so every input has a meaning.
+ */
 public final class FuzzInput {
     private final byte[] bytes;
     private int position;

@@ -39,7 +39,10 @@ public final class Fuzzer {
             "json",
             JsonTarget::new));
 
-    /** Jazzer allocates kilobytes for each comparison of strings that it observes. So the exact bound is checked after the search, with all inputs that it has kept. */
+    /**
+     * Jazzer allocates kilobytes for each comparison of strings that it observes. So the exact bound is checked after
+     * the search, with all inputs that it has kept.
+     */
     private static final int JAZZER_FACTOR = 16;
 
     private static @Nullable FuzzTarget chosen;

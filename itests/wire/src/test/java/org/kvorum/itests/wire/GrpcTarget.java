@@ -19,8 +19,8 @@ import org.kvorum.rpc.http2.GrpcLimits;
 import org.kvorum.rpc.http2.Request;
 
 /**
- * Messages of gRPC, from the frames to the real services. The input chooses a method, and is then one message, that message with gzip, or the bytes of the whole
- * stream with their prefixes.
+ * Messages of gRPC, from the frames to the real services. The input chooses a method, and is then one message, that
+ * message with gzip, or the bytes of the whole stream with their prefixes.
  */
 final class GrpcTarget implements FuzzTarget {
     private static final int MESSAGE = 0, COMPRESSED = 1, STREAM = 2;

@@ -22,8 +22,9 @@ import org.kvorum.raft.RaftCodec;
 import org.kvorum.wal.FileWalFactory;
 
 /**
- * Segments of the log. A search cannot guess checksums, so the input is a list of steps: add a record with the right checksum, add other bytes, add zeros,
- * change a byte, or begin the next segment. A log that opens must have the same content when it is opened again.
+ * Segments of the log. A search cannot guess checksums, so the input is a list of steps: add a record with the right
+ * checksum, add other bytes, add zeros, change a byte, or begin the next segment. A log that opens must have the same
+ * content when it is opened again.
  */
 final class LogTarget implements FuzzTarget {
     private static final int BYTES = 0,

@@ -12,7 +12,10 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** The logger of these tests. Handlers of connections log unexpected exceptions instead of throwing them, so it keeps those for the thread. */
+/**
+ * The logger of these tests. Handlers of connections log unexpected exceptions instead of throwing them, so it keeps
+ * those for the thread.
+ */
 public final class LoggedFailures implements SLF4JServiceProvider {
     private static final ThreadLocal<@Nullable Throwable> LAST = new ThreadLocal<>();
 

@@ -17,7 +17,10 @@ import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.LeaseMessages;
 
-/** Messages of peers: both kinds of streams, single messages with the commands in their entries, and the messages about leases. */
+/**
+ * Messages of peers: both kinds of streams, single messages with the commands in their entries, and the messages about
+ * leases.
+ */
 final class PeerTarget implements FuzzTarget {
     private static final int APPEND_STREAM = 0, MESSAGE_STREAM = 1, MESSAGE = 2, COMMAND = 3, OTHERS = 4;
 

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import org.kvorum.tls.Pem;
 
-/** Files with certificates and keys. The input is either the file, or the content of one block, because a search cannot guess Base64. */
+/**
+ * Files with certificates and keys. The input is either the file, or the content of one block, because a search cannot
+ * guess Base64.
+ */
 final class PemTarget implements FuzzTarget {
     private static final List<String> LABELS =
             List.of("", "CERTIFICATE", "PUBLIC KEY", "PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");

@@ -17,8 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meaning of bytes according to protobuf-java, corrected where the protobuf of Go, which etcd uses, differs. Go refuses numbers of more than 64 bits, and
- * tags and lengths of more than 32 bits, which Java cuts. It also keeps the unknown numbers of an enum of proto2.
+ * The meaning of bytes according to protobuf-java, corrected where the protobuf of Go, which etcd uses, differs. Go
+ * refuses numbers of more than 64 bits, and tags and lengths of more than 32 bits, which Java cuts. It also keeps the
+ * unknown numbers of an enum of proto2.
  */
 final class Protobuf {
     private final Map<String, FileDescriptor> files = new HashMap<>();

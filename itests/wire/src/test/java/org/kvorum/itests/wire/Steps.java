@@ -12,8 +12,9 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Loads the product and Netty a second time, with a counter in their code, so that a test can compare work without a clock. A step is a jump, or 16 bytes that are
- * copied with {@code System.arraycopy} or allocated. Loops inside of the JDK are seen only by what they allocate.
+ * Loads the product and Netty a second time, with a counter in their code, so that a test can compare work without a
+ * clock. A step is a jump, or 16 bytes that are copied with {@code System.arraycopy} or allocated. Loops inside of the
+ * JDK are seen only by what they allocate.
  */
 public final class Steps extends ClassLoader {
     private static final String SELF = Steps.class.getName().replace('.', '/');

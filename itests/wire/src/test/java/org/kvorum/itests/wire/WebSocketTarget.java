@@ -8,7 +8,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.kvorum.rpc.http.EchoPages;
 
-/** A connection of HTTP/1.1 whose pages repeat their requests. The input is either its bytes from the start, or those after a valid request for a WebSocket. */
+/**
+ * A connection of HTTP/1.1 whose pages repeat their requests. The input is either its bytes from the start, or those
+ * after a valid request for a WebSocket.
+ */
 final class WebSocketTarget implements FuzzTarget {
     static final String UPGRADE = """
             GET /s HTTP/1.1\r

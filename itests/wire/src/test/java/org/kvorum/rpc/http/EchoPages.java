@@ -7,7 +7,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.net.HttpSide;
 
-/** The real server for HTTP, with pages that repeat their requests. This class is in the package of the server because that is not public. */
+/**
+ * The real server for HTTP, with pages that repeat their requests. This class is in the package of the server because
+ * that is not public.
+ */
 public final class EchoPages {
     private EchoPages() {}
 

@@ -18,8 +18,9 @@ import org.kvorum.proto.v3electionpb.V3ElectionProto;
 import org.kvorum.proto.v3lockpb.V3LockProto;
 
 /**
- * Bodies for the JSON gateway. The input chooses the type of a request, and is then one body, or a stream of objects in pieces. An accepted text must become a message
- * that protobuf reads, and that survives the way to JSON and back. This class is in the package of the gateway because that is not public.
+ * Bodies for the JSON gateway. The input chooses the type of a request, and is then one body, or a stream of objects in
+ * pieces. An accepted text must become a message that protobuf reads, and that survives the way to JSON and back. This
+ * class is in the package of the gateway because that is not public.
  */
 public final class JsonTarget implements FuzzTarget {
     private final JsonMessages messages = new JsonMessages();

@@ -12,8 +12,9 @@ import org.kvorum.itests.wire.FuzzInput;
 import org.kvorum.itests.wire.FuzzTarget;
 
 /**
- * Header blocks of one connection, each after a byte with its length. Netty's decoder is the control: it must accept what {@link HeaderReader} accepts, with the
- * same fields. This class is in the package of the reader because that is not public.
+ * Header blocks of one connection, each after a byte with its length. Netty's decoder is the control: it must accept
+ * what {@link HeaderReader} accepts, with the same fields. This class is in the package of the reader because that is
+ * not public.
  */
 public final class HpackTarget implements FuzzTarget {
     @Override

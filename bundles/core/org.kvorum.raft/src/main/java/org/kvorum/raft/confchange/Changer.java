@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Computes the next configuration, in one of three ways. Each method throws {@link IllegalArgumentException} if the change is not allowed, and has no side
- * effects.
+ * Computes the next configuration, in one of three ways. Each method throws {@link IllegalArgumentException} if the
+ * change is not allowed, and has no side effects.
  *
- * <p>A single voter can be added or removed directly, because every old majority shares a member with every new one. All other changes need a joint
- * configuration, in which both majorities must agree.
+ * <p>A single voter can be added or removed directly, because every old majority shares a member with every new one.
+ * All other changes need a joint configuration, in which both majorities must agree.
  */
 public final class Changer {
     private final TreeSet<Long> voters;

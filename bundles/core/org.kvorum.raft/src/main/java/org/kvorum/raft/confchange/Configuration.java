@@ -11,7 +11,8 @@ import org.kvorum.raft.quorum.Majority;
 /**
  * The members of the cluster, as sorted sets.
  *
- * <p>A demoted voter cannot become a learner while it still votes in the outgoing configuration; until then it is in {@code learnersNext}.
+ * <p>A demoted voter cannot become a learner while it still votes in the outgoing configuration; until then it is in
+ * {@code learnersNext}.
  *
  * @param voters the voters of the incoming configuration, or of the only one
  * @param outgoing the voters of the outgoing configuration; empty unless joint

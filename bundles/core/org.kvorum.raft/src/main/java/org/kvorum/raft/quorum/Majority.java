@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 
-/** A set of voters that decides by majority. The empty set always agrees, so that it can represent the missing second set of a joint quorum. */
+/**
+ * A set of voters that decides by majority. The empty set always agrees, so that it can represent the missing second
+ * set of a joint quorum.
+ */
 public final class Majority {
     /** The commit index of the empty set: no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;

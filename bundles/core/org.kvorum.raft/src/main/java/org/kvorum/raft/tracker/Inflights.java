@@ -12,7 +12,10 @@ public final class Inflights {
     private int count;
     private long bytes;
 
-    /** Creates an empty window. A single message may exceed {@code maxBytes}, so that a large one can be sent at all; 0 means no limit. */
+    /**
+     * Creates an empty window. A single message may exceed {@code maxBytes}, so that a large one can be sent at all; 0
+     * means no limit.
+     */
     public Inflights(int maxMessages, long maxBytes) {
         assert 0 < maxMessages : maxMessages;
         this.maxMessages = maxMessages;

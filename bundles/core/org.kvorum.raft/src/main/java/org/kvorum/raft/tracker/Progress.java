@@ -103,7 +103,10 @@ public final class Progress {
         return true;
     }
 
-    /** Records that the member has no entry, or a different one, at {@code index}, and may agree at {@code hint}; returns whether this is new. */
+    /**
+     * Records that the member has no entry, or a different one, at {@code index}, and may agree at {@code hint};
+     * returns whether this is new.
+     */
     public boolean rejected(long index, long hint) {
         if (state == ProgressState.REPLICATE) {
             if (index <= match) {

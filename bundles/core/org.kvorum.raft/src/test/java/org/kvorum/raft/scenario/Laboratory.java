@@ -164,8 +164,8 @@ final class Laboratory {
     }
 
     /**
-     * Parses changes such as {@code v3} (voter), {@code l4} (learner), {@code r2} (removed) and {@code u1} (updated). Without changes, the result leaves a
-     * joint configuration.
+     * Parses changes such as {@code v3} (voter), {@code l4} (learner), {@code r2} (removed) and {@code u1} (updated).
+     * Without changes, the result leaves a joint configuration.
      */
     private static Object change(Bench bench, Notebook.Command command) {
         List<ConfChangeSingle> steps = new ArrayList<>();

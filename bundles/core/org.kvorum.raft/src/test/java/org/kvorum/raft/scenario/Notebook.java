@@ -16,7 +16,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A test in the form of a lab notebook: a comment after {@code #}, a command, {@code ----}, the expected output, and an empty line.
+ * A test in the form of a lab notebook: a comment after {@code #}, a command, {@code ----}, the expected output, and an
+ * empty line.
  *
  * <p>{@code -Dkvorum.rewrite} replaces the expected output by the current one; check the diff before you commit it.
  */

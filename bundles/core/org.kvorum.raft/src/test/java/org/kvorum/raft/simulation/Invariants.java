@@ -27,7 +27,9 @@ final class Invariants {
 
     private record Ballot(long voter, long term) {}
 
-    /** Log matching: if two entries have the same index and term, they are equal, and so are all entries before them. */
+    /**
+     * Log matching: if two entries have the same index and term, they are equal, and so are all entries before them.
+     */
     void appended(long previousTerm, Entry entry) {
         var content = new Content(entry, previousTerm);
         var known = logs.putIfAbsent(new Position(entry.index(), entry.term()), content);
@@ -46,7 +48,10 @@ final class Invariants {
         check(known == null || known == state.hash(), () -> "two states at " + state.applied());
     }
 
-    /** Election safety and leader completeness: a term has at most one leader, and it has all entries that were committed in earlier terms. */
+    /**
+     * Election safety and leader completeness: a term has at most one leader, and it has all entries that were
+     * committed in earlier terms.
+     */
     void leads(SimulatedMember member) {
         long term = member.status().hardState().term();
         var known = leaderOfTerm.putIfAbsent(term, member.id());
@@ -66,7 +71,10 @@ final class Invariants {
         }
     }
 
-    /** A member votes for at most one candidate in a term, even after a restart, and sends the vote only after it is durable. */
+    /**
+     * A member votes for at most one candidate in a term, even after a restart, and sends the vote only after it is
+     * durable.
+     */
     void sent(Message message) {
         if (message instanceof Message.VoteResponse vote && vote.granted() && !vote.preVote()) {
             var known = votes.get(new Ballot(vote.from(), vote.term()));
@@ -82,7 +90,10 @@ final class Invariants {
         }
     }
 
-    /** The commit index and the applied index of a running member never decrease, and only committed entries are applied. */
+    /**
+     * The commit index and the applied index of a running member never decrease, and only committed entries are
+     * applied.
+     */
     void progressed(SimulatedMember member, long commitBefore) {
         var status = member.status();
         check(commitBefore <= status.hardState().commit(), () -> "commit went back from " + commitBefore);

@@ -9,10 +9,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs whole clusters with message loss, repetition, reordering, partitions, crashes that lose unsynced data, membership changes, snapshots, leadership
- * transfers and reads, and checks the invariants after every event.
+ * Runs whole clusters with message loss, repetition, reordering, partitions, crashes that lose unsynced data,
+ * membership changes, snapshots, leadership transfers and reads, and checks the invariants after every event.
  *
- * <p>A failure prints its seed: {@code -Dkvorum.seed=…} repeats that run, and {@code -Dkvorum.seeds=…} sets the number of runs.
+ * <p>A failure prints its seed: {@code -Dkvorum.seed=…} repeats that run, and {@code -Dkvorum.seeds=…} sets the number
+ * of runs.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS) // the number of seeds can be set so high that it runs for hours
 class RaftSimTest {

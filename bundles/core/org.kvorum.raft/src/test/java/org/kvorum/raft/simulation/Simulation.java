@@ -30,7 +30,10 @@ final class Simulation {
     private final boolean checkQuorum;
     private final double loss;
 
-    /** The same for all members: otherwise a member with a short timeout and a short log could prevent all others from campaigning. */
+    /**
+     * The same for all members: otherwise a member with a short timeout and a short log could prevent all others from
+     * campaigning.
+     */
     private final int electionTicks;
 
     private long nextCommand;
@@ -229,7 +232,10 @@ final class Simulation {
 
     // ------------------------------------------------------------ recovery
 
-    /** Ends all faults and checks that the cluster recovers: it accepts a proposal, and all members reach the same state. */
+    /**
+     * Ends all faults and checks that the cluster recovers: it accepts a proposal, and all members reach the same
+     * state.
+     */
     void recover() {
         network.heal();
         for (var member : members.values()) {
@@ -251,9 +257,10 @@ final class Simulation {
     }
 
     /**
-     * A voter that does not know of a removal yet still needs the vote of the removed member. But that member no longer campaigns, and refuses its vote if
-     * its own log is longer. Raft cannot solve this if a membership change takes effect when it is applied, as also in etcd: the removed member must keep
-     * running until the others know of the removal.
+     * A voter that does not know of a removal yet still needs the vote of the removed member. But that member no longer
+     * campaigns, and refuses its vote if its own log is longer. Raft cannot solve this if a membership change takes
+     * effect when it is applied, as also in etcd: the removed member must keep running until the others know of the
+     * removal.
      */
     private boolean needsRemovedMember() {
         var current = latest().state().members();

@@ -11,7 +11,10 @@ public final class FlagTable {
 
     private FlagTable() {}
 
-    /** Returns one line for each flag: its names, the word for its value, its usage, and its default unless that says nothing. */
+    /**
+     * Returns one line for each flag: its names, the word for its value, its usage, and its default unless that says
+     * nothing.
+     */
     public static List<String> of(List<Flag> flags) {
         return Columns.of(
                 flags.stream()

@@ -12,15 +12,18 @@ import java.util.Map;
 import org.kvorum.text.JsonString;
 
 /**
- * Formats protobuf messages as JSON like Go's encoding/json: fields in the order of the .proto file and with its names, numbers and enums as numbers, bytes in Base64,
- * and without fields that have their default.
+ * Formats protobuf messages as JSON like Go's encoding/json: fields in the order of the .proto file and with its names,
+ * numbers and enums as numbers, bytes in Base64, and without fields that have their default.
  */
 public final class GoJson {
     private final StringBuilder json = new StringBuilder();
 
     private GoJson() {}
 
-    /** Returns the JSON of a message, map, list, string, byte string, number or boolean. A {@link Long} is signed; wrap unsigned values by {@link Raw#unsigned}. */
+    /**
+     * Returns the JSON of a message, map, list, string, byte string, number or boolean. A {@link Long} is signed; wrap
+     * unsigned values by {@link Raw#unsigned}.
+     */
     public static String of(Object value) {
         var writer = new GoJson();
         writer.value(value);

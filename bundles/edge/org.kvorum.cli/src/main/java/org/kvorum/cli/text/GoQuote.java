@@ -57,7 +57,10 @@ public final class GoQuote {
         }
     }
 
-    /** Returns whether Go prints the character as it is: letters, marks, numbers, punctuation, symbols and the ASCII space. */
+    /**
+     * Returns whether Go prints the character as it is: letters, marks, numbers, punctuation, symbols and the ASCII
+     * space.
+     */
     private static boolean printable(int rune) {
         return switch (Character.getType(rune)) {
             case Character.CONTROL,

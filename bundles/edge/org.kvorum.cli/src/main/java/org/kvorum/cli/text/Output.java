@@ -8,7 +8,10 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import org.kvorum.cli.CommandFailure;
 
-/** A buffered output for texts and bytes, written by {@link #flush()}. Thread-safe; synchronize on it to keep several lines together. */
+/**
+ * A buffered output for texts and bytes, written by {@link #flush()}. Thread-safe; synchronize on it to keep several
+ * lines together.
+ */
 public final class Output {
     private final OutputStream stream;
     private final ByteArrayOutputStream pending = new ByteArrayOutputStream();

@@ -13,7 +13,8 @@ public final class Suggestions {
     private Suggestions() {}
 
     /**
-     * Returns {@code ", did you mean X or Y?"} with the names that begin with the word, or else with the nearest ones; empty if none is near.
+     * Returns {@code ", did you mean X or Y?"} with the names that begin with the word, or else with the nearest ones;
+     * empty if none is near.
      *
      * @param dashes stand before each name
      */

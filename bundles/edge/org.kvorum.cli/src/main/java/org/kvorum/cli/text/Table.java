@@ -24,7 +24,10 @@ public record Table(List<String> head, List<List<String>> rows) {
         return rows.stream().map(row -> String.join(", ", row)).toList();
     }
 
-    /** Returns the table in a frame, in the layout of the Go library tablewriter: centred names in capitals, cells aligned to the right. */
+    /**
+     * Returns the table in a frame, in the layout of the Go library tablewriter: centred names in capitals, cells
+     * aligned to the right.
+     */
     public String framed() {
         List<String> names = head.stream()
                 .map(name -> name.replace('_', ' ').toUpperCase(Locale.ROOT))

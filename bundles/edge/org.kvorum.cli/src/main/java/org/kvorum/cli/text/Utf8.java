@@ -5,8 +5,8 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Converts between bytes and texts without loss. A byte that is not part of valid UTF-8 becomes a lone surrogate, U+DC00 plus its value. No character has such a code
- * point, so it converts back to the same byte.
+ * Converts between bytes and texts without loss. A byte that is not part of valid UTF-8 becomes a lone surrogate,
+ * U+DC00 plus its value. No character has such a code point, so it converts back to the same byte.
  */
 public final class Utf8 {
     private static final int LONE = 0xdc00;

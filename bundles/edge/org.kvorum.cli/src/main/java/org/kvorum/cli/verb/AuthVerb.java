@@ -64,7 +64,10 @@ final class AuthVerb {
         return 0;
     }
 
-    /** Enables authentication. If the server refuses because the user root lacks the role root, grants the role and tries again. */
+    /**
+     * Enables authentication. If the server refuses because the user root lacks the role root, grants the role and
+     * tries again.
+     */
     private static int enable(Call call) {
         call.refuseArguments();
         try {

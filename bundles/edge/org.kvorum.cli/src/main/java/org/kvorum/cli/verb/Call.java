@@ -148,12 +148,18 @@ public final class Call implements AutoCloseable {
         return execution.stop().await(time);
     }
 
-    /** Names environment variables that are no flags but belong to the command, so that there is no warning. Call before {@link #client()}. */
+    /**
+     * Names environment variables that are no flags but belong to the command, so that there is no warning. Call before
+     * {@link #client()}.
+     */
     void ownVariables(Set<String> names) {
         ownVariables = names;
     }
 
-    /** Returns the client. The first call reads the environment variables and checks the output format: like etcdctl, after the arguments were checked. */
+    /**
+     * Returns the client. The first call reads the environment variables and checks the output format: like etcdctl,
+     * after the arguments were checked.
+     */
     Client client() {
         return opened().client();
     }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Creates the commands of the first level. Each is created on demand, so that a program that runs one command loads the classes of one. */
+/**
+ * Creates the commands of the first level. Each is created on demand, so that a program that runs one command loads the
+ * classes of one.
+ */
 public final class Catalogue {
     private static final List<String> NAMES = Stream.of(Group.values())
             .flatMap(group -> group.names().stream())

@@ -88,7 +88,10 @@ final class CheckDatascale implements Verb {
         }
     }
 
-    /** Fails with an empty text if the metric is missing, since the reason is printed to standard output, as etcdctl does. */
+    /**
+     * Fails with an empty text if the metric is missing, since the reason is printed to standard output, as etcdctl
+     * does.
+     */
     private static double residentBytes(Call call, String when) {
         OptionalDouble bytes = ResidentMemory.of(call, call.client().endpoints().get(0));
         if (bytes.isEmpty()) {

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Connections;
 
-/** Blocking calls with the retry rules of etcd's Go client: calls wait for a connection, and idempotent ones are repeated while no server is available. */
+/**
+ * Blocking calls with the retry rules of etcd's Go client: calls wait for a connection, and idempotent ones are
+ * repeated while no server is available.
+ */
 final class Client implements AutoCloseable {
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(25);
     private static final int ATTEMPTS = 100;
@@ -91,7 +94,10 @@ final class Client implements AutoCloseable {
         return ask(CommandFailure.ERROR, "", method, request);
     }
 
-    /** Calls any server, with a deadline. An error becomes a failure with this exit code and with {@code before} in front of its text. */
+    /**
+     * Calls any server, with a deadline. An error becomes a failure with this exit code and with {@code before} in
+     * front of its text.
+     */
     <Q, A> A ask(int code, String before, MethodDescriptor<Q, A> method, Q request) {
         try {
             return call(any(), inTime(), method, request);
@@ -124,7 +130,10 @@ final class Client implements AutoCloseable {
         return new CommandFailure(code, before.isEmpty() ? text : before + " (" + text + ")");
     }
 
-    /** Calls a method. Repeats an idempotent call while the server is unavailable, and any call once if the authentication token has expired. */
+    /**
+     * Calls a method. Repeats an idempotent call while the server is unavailable, and any call once if the
+     * authentication token has expired.
+     */
     <Q, A> A call(Channel channel, CallOptions options, MethodDescriptor<Q, A> method, Q request) {
         boolean stale = false;
         for (int attempt = 0; ; attempt++) {

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.Stop;
 
-/** A bidirectional gRPC stream with blocking reads: one thread may send while another reads. It ends when the server or {@link #close()} ends it, or when the command is stopped. */
+/**
+ * A bidirectional gRPC stream with blocking reads: one thread may send while another reads. It ends when the server or
+ * {@link #close()} ends it, or when the command is stopped.
+ */
 final class Dialogue<Q, A> implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofDays(36_500);
 

@@ -31,7 +31,10 @@ final class Endpoints {
         }
     }
 
-    /** Calls the action for each endpoint and prints each error. Returns the text of the last error; empty if there was none. */
+    /**
+     * Calls the action for each endpoint and prints each error. Returns the text of the last error; empty if there was
+     * none.
+     */
     static String forEach(Call call, String what, BiConsumer<Client, String> action) {
         String failure = "";
         for (String endpoint : of(call)) {

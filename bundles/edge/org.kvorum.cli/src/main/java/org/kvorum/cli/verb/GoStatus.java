@@ -14,7 +14,9 @@ final class GoStatus {
     private static final Pattern CONNECTION =
             Pattern.compile("Last Pick Failure=Status\\{.*?cause=[\\w.$]+: ([^\n]*)\n");
 
-    /** The same if the failure has no cause, for example because the server closed the connection in the TLS handshake. */
+    /**
+     * The same if the failure has no cause, for example because the server closed the connection in the TLS handshake.
+     */
     private static final Pattern CLOSED =
             Pattern.compile("Last Pick Failure=Status\\{code=\\w+, description=([^\n,]+)");
 
@@ -25,7 +27,10 @@ final class GoStatus {
 
     private GoStatus() {}
 
-    /** Returns whether the text says that the authentication token has expired. The connections authenticate again before the next call. */
+    /**
+     * Returns whether the text says that the authentication token has expired. The connections authenticate again
+     * before the next call.
+     */
     static boolean isStaleToken(@Nullable String text) {
         return text != null && STALE_TOKEN.contains(text);
     }

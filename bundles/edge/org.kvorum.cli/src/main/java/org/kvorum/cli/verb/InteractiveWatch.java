@@ -12,7 +12,9 @@ import org.kvorum.cli.flags.WordReader;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 
-/** {@code watch -i}: each line of standard input starts a watch, or requests a progress notification from all of them. */
+/**
+ * {@code watch -i}: each line of standard input starts a watch, or requests a progress notification from all of them.
+ */
 final class InteractiveWatch {
     private final Call call;
     private final WatchWords.Variables variables;
@@ -41,7 +43,10 @@ final class InteractiveWatch {
         }
     }
 
-    /** Returns the failure to report. If a watch has failed, it has interrupted the reading of the input, and its failure counts. */
+    /**
+     * Returns the failure to report. If a watch has failed, it has interrupted the reading of the input, and its
+     * failure counts.
+     */
     private synchronized CommandFailure first(CommandFailure end) {
         over = true;
         if (failure == null) {

@@ -139,7 +139,9 @@ final class MakeMirrorVerb implements Verb {
         }
     }
 
-    /** Returns the flags for the destination: timeouts and limits of the source, and endpoint, TLS and user of its own. */
+    /**
+     * Returns the flags for the destination: timeouts and limits of the source, and endpoint, TLS and user of its own.
+     */
     private static Values destination(Call call, Values source) {
         Values flags = call.values();
         Map<String, Object> all = new HashMap<>(source.all());

@@ -21,8 +21,9 @@ import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /**
- * Copies the keys below a prefix to another cluster, as of one revision, then repeats every later change there. All changes of one revision are written in one
- * transaction, or in several if there are too many. Not thread-safe, except for {@link #total()}.
+ * Copies the keys below a prefix to another cluster, as of one revision, then repeats every later change there. All
+ * changes of one revision are written in one transaction, or in several if there are too many. Not thread-safe, except
+ * for {@link #total()}.
  */
 final class Mirror {
     private static final long PAGE = 1000;

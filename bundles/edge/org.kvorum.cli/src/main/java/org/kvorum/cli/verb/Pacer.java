@@ -4,7 +4,10 @@ package org.kvorum.cli.verb;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Spreads events evenly over time. After a delay it catches up, but only a limited number of events; the others are skipped. Not thread-safe. */
+/**
+ * Spreads events evenly over time. After a delay it catches up, but only a limited number of events; the others are
+ * skipped. Not thread-safe.
+ */
 final class Pacer {
     private static final long SECOND_NANOS = 1_000_000_000;
 

@@ -18,7 +18,10 @@ import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
 
-/** The recipe of etcd's client for locks and elections, compatible with it: each waiting client has a key below a common prefix, and the oldest key wins. */
+/**
+ * The recipe of etcd's client for locks and elections, compatible with it: each waiting client has a key below a common
+ * prefix, and the oldest key wins.
+ */
 final class Queue {
     private final Call call;
     private final Session session;

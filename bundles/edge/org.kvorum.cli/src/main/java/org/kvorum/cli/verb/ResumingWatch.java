@@ -14,7 +14,10 @@ import org.kvorum.proto.etcdserverpb.WatchProgressRequest;
 import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
-/** A watch that survives the loss of its server: it continues on another stream after the last revision received. One thread reads; any thread may close it. */
+/**
+ * A watch that survives the loss of its server: it continues on another stream after the last revision received. One
+ * thread reads; any thread may close it.
+ */
 final class ResumingWatch implements AutoCloseable {
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
     private static final Metadata.Key<String> HAS_LEADER =
@@ -68,7 +71,10 @@ final class ResumingWatch implements AutoCloseable {
                 .build());
     }
 
-    /** Waits for events, a progress notification, or the canceled response at the end of the watch; empty if the watch was closed or the command was stopped. */
+    /**
+     * Waits for events, a progress notification, or the canceled response at the end of the watch; empty if the watch
+     * was closed or the command was stopped.
+     */
     Optional<WatchResponse> next() {
         while (!ended) {
             Optional<WatchResponse> response = dialogue.next();
@@ -100,7 +106,10 @@ final class ResumingWatch implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Returns whether the watch was canceled because the authentication token has expired, for example after a restart of the server. */
+    /**
+     * Returns whether the watch was canceled because the authentication token has expired, for example after a restart
+     * of the server.
+     */
     private static boolean isStale(WatchResponse response) {
         return response.getCanceled() && GoStatus.isStaleToken(response.getCancelReason());
     }

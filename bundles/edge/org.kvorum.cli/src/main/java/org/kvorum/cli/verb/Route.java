@@ -8,7 +8,8 @@ import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
 
 /**
- * Finds the command that a command line names. Flags may stand before the name, and the name may be abbreviated while it is unambiguous.
+ * Finds the command that a command line names. Flags may stand before the name, and the name may be abbreviated while
+ * it is unambiguous.
  *
  * @param path the command with its parents, outermost first; empty if no word names a command
  * @param rest the other words

@@ -13,7 +13,9 @@ import org.kvorum.cli.Values;
  * @param end the first key behind the range; empty for a single key
  */
 record Span(ByteString key, ByteString end) {
-    /** Returns the range for the arguments KEY and perhaps RANGE_END, and for {@code --prefix} and {@code --from-key}. */
+    /**
+     * Returns the range for the arguments KEY and perhaps RANGE_END, and for {@code --prefix} and {@code --from-key}.
+     */
     static Span of(List<String> arguments, Values flags) {
         boolean prefix = flags.is("prefix");
         boolean fromKey = flags.is("from-key");

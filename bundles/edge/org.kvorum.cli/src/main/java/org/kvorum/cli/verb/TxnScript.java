@@ -12,7 +12,10 @@ import org.kvorum.cli.flags.WordReader;
 import org.kvorum.proto.etcdserverpb.RequestOp;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 
-/** Parses a transaction from standard input: conditions, operations if they hold, operations otherwise, each list with an empty line at its end. */
+/**
+ * Parses a transaction from standard input: conditions, operations if they hold, operations otherwise, each list with
+ * an empty line at its end.
+ */
 final class TxnScript {
     private final Call call;
     private final Lines lines;

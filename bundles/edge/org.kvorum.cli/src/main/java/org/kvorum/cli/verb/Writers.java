@@ -13,7 +13,8 @@ import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.PutResponse;
 
 /**
- * Writes keys with a limited number of concurrent requests, all from one thread and over one connection. A stopped command does not wait for an unavailable server.
+ * Writes keys with a limited number of concurrent requests, all from one thread and over one connection. A stopped
+ * command does not wait for an unavailable server.
  */
 final class Writers implements AutoCloseable {
     private static final long LOOK_MILLIS = 100;

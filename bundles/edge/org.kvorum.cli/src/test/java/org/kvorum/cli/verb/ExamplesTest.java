@@ -28,7 +28,10 @@ import org.kvorum.cli.Programs;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.Streams;
 
-/** Runs every example of every help text. A POSIX shell splits it into words, then each command runs against a real member. */
+/**
+ * Runs every example of every help text. A POSIX shell splits it into words, then each command runs against a real
+ * member.
+ */
 final class ExamplesTest {
     /** The IDs in the examples. */
     private static final String LEASE = "694d9b1f4c2a0d17";

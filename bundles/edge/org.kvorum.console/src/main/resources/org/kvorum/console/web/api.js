@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests to the member: the JSON gateway, and the data of the console. The token of a login is in a header, so no other site can use it.
+// Requests to the member: the JSON gateway, and the data of the console. The token of a login is in a header, so no
+// other site can use it.
 
 const TOKEN = 'kvorum-token';
 

@@ -66,7 +66,10 @@ class Console extends Part {
     }
   }
 
-  /** Asks for a user until the login succeeds or is cancelled. The page stays as it is, with everything that was typed into it. */
+  /**
+   * Asks for a user until the login succeeds or is cancelled. The page stays as it is, with everything that was typed
+   * into it.
+   */
   async logIn() {
     if (this.asking) {
       return;

@@ -51,8 +51,8 @@ export class Part extends LitElement {
   }
 
   /**
-   * Repeats a task until the part leaves the page; after a failure with a pause. While nobody sees the page, its request ends: browsers allow only six to one
-   * server, for all tabs together.
+   * Repeats a task until the part leaves the page; after a failure with a pause. While nobody sees the page, its
+   * request ends: browsers allow only six to one server, for all tabs together.
    */
   async repeat(task) {
     const {signal} = this;
@@ -95,7 +95,10 @@ const visible = () =>
 
 export const pause = millis => new Promise(resolve => setTimeout(resolve, millis));
 
-/** Asks before something happens. The content explains what that is; fields in it are returned by their names. Returns null after a cancellation. */
+/**
+ * Asks before something happens. The content explains what that is; fields in it are returned by their names. Returns
+ * null after a cancellation.
+ */
 export function ask(title, content, action, danger = false) {
   return new Promise(resolve => {
     const dialog = document.createElement('dialog');

@@ -52,8 +52,9 @@ public interface CallGate {
     }
 
     /**
-     * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the member has joined its cluster, through an
-     * election if it requires a leader, and for the login of its token, which may have happened on another member just now.
+     * Returns a future that completes when a call may be judged; {@code null} if that is now. A call waits until the
+     * member has joined its cluster, through an election if it requires a leader, and for the login of its token, which
+     * may have happened on another member just now.
      */
     @Nullable
     CompletableFuture<Void> turn(MountedMethod method, RpcContext context);

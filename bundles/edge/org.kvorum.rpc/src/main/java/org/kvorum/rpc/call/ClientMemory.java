@@ -13,9 +13,11 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 
 /**
- * The memory of connections: their requests until they are answered, whatever those have become, and answers that clients do not read. Thread-safe.
+ * The memory of connections: their requests until they are answered, whatever those have become, and answers that
+ * clients do not read. Thread-safe.
  *
- * <p>A connection is a stranger's until one of its calls shows credentials, or needs none. The limits keep room for those who need little, and for known clients:
+ * <p>A connection is a stranger's until one of its calls shows credentials, or needs none. The limits keep room for
+ * those who need little, and for known clients:
  *
  * <pre>
  *   0        1/4         1/2                  7/8      1
@@ -37,7 +39,9 @@ public final class ClientMemory {
     /** A connection that uses no more than this is small. */
     private static final int SMALL_BYTES = 32 * 1024;
 
-    /** Connections take more than they need, within these bounds, so that most requests do not touch the shared counter. */
+    /**
+     * Connections take more than they need, within these bounds, so that most requests do not touch the shared counter.
+     */
     private static final int SPARE_BYTES_MIN = 2 * 1024;
 
     private static final int SPARE_BYTES_MAX = 64 * 1024;
@@ -74,7 +78,10 @@ public final class ClientMemory {
         return new Part(null);
     }
 
-    /** Returns the part of a connection. The first call counts the connection until it is closed, or closes it if there is no memory. Event loop only. */
+    /**
+     * Returns the part of a connection. The first call counts the connection until it is closed, or closes it if there
+     * is no memory. Event loop only.
+     */
     public Part part(Channel connection) {
         var known = partOf(connection);
         if (known != null) {
@@ -149,7 +156,10 @@ public final class ClientMemory {
         });
     }
 
-    /** Counts the memory that one connection uses. Only its event loop may call the methods that are not marked as thread-safe. */
+    /**
+     * Counts the memory that one connection uses. Only its event loop may call the methods that are not marked as
+     * thread-safe.
+     */
     public final class Part {
         private final @Nullable Channel connection;
         private volatile boolean known;
@@ -157,10 +167,16 @@ public final class ClientMemory {
         /** Whether {@link #taken} is counted for strangers. */
         private boolean stranger;
 
-        /** Whether answers have taken memory beyond the limit for requests, whose spare part is not for new requests either. */
+        /**
+         * Whether answers have taken memory beyond the limit for requests, whose spare part is not for new requests
+         * either.
+         */
         private boolean beyond;
 
-        /** Whether the client has left calls that are still counted, when memory was short. It gets no more until that has passed. */
+        /**
+         * Whether the client has left calls that are still counted, when memory was short. It gets no more until that
+         * has passed.
+         */
         private volatile boolean overdrawn;
 
         private long used;
@@ -192,7 +208,10 @@ public final class ClientMemory {
             }
         }
 
-        /** Adds the change to what the connection uses. Returns {@code false}, and adds nothing, if there is not enough memory. */
+        /**
+         * Adds the change to what the connection uses. Returns {@code false}, and adds nothing, if there is not enough
+         * memory.
+         */
         public boolean use(long change) {
             return use(change, false);
         }
@@ -239,7 +258,10 @@ public final class ClientMemory {
             return true;
         }
 
-        /** Returns a counter for memory that other threads release, or that stays in use after the connection is closed. Thread-safe. */
+        /**
+         * Returns a counter for memory that other threads release, or that stays in use after the connection is closed.
+         * Thread-safe.
+         */
         public Claim claim() {
             return new Claim(this);
         }
@@ -267,7 +289,10 @@ public final class ClientMemory {
             this.stranger = !part.known;
         }
 
-        /** Adds the change. Returns {@code false}, and adds nothing, if there is not enough memory. Counts nothing after {@link #close}. */
+        /**
+         * Adds the change. Returns {@code false}, and adds nothing, if there is not enough memory. Counts nothing after
+         * {@link #close}.
+         */
         public synchronized boolean hold(long change) {
             if (closed) {
                 return true;
@@ -282,7 +307,8 @@ public final class ClientMemory {
         }
 
         /**
-         * Notes that the client has left while the member still works for it. The claim lasts until it is closed, at most half a minute.
+         * Notes that the client has left while the member still works for it. The claim lasts until it is closed, at
+         * most half a minute.
          *
          * @param bytes more memory that is in use already, so that it cannot be refused
          */

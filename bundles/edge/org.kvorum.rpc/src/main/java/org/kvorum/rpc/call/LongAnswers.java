@@ -12,8 +12,8 @@ import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 
 /**
- * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are refused after a while. No owner can use the whole budget.
- * Thread-safe.
+ * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are refused after a
+ * while. No owner can use the whole budget. Thread-safe.
  */
 public final class LongAnswers implements AutoCloseable {
     /** Shorter messages are sent in one piece if there is enough memory, because that is faster. */
@@ -38,13 +38,19 @@ public final class LongAnswers implements AutoCloseable {
 
     /** The receiver of a long message. */
     public interface Outlet {
-        /** Returns the name under which the message competes with others for the budget: the client, and the kind of keys. */
+        /**
+         * Returns the name under which the message competes with others for the budget: the client, and the kind of
+         * keys.
+         */
         String owner();
 
         /** Returns whether the client has canceled the call. */
         boolean isCancelled();
 
-        /** Sends the message in pieces, each when the connection has {@linkplain #room room} for it. Blocks until the whole message is sent. Must not throw. */
+        /**
+         * Sends the message in pieces, each when the connection has {@linkplain #room room} for it. Blocks until the
+         * whole message is sent. Must not throw.
+         */
         void stream(LongMessage message);
 
         /** Ends the call with an error. */

@@ -31,9 +31,15 @@ import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 
-/** Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends streams that require a leader when there has been none for a while. */
+/**
+ * Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
+ * streams that require a leader when there has been none for a while.
+ */
 public final class MemberGate implements CallGate, AutoCloseable {
-    /** After an election has failed, streams end at the second check. That is three to four election timeouts after the leader was lost, as in etcd. */
+    /**
+     * After an election has failed, streams end at the second check. That is three to four election timeouts after the
+     * leader was lost, as in etcd.
+     */
     private static final int LEADERLESS_CHECKS = 2;
 
     /** The only method that is served before the member has joined: it tells an operator why the others wait. */

@@ -10,7 +10,10 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 
-/** Counts the calls of one method under the names of go-grpc-middleware. All series exist from the start, as they do there. Any thread. */
+/**
+ * Counts the calls of one method under the names of go-grpc-middleware. All series exist from the start, as they do
+ * there. Any thread.
+ */
 public final class MethodMetrics {
     private final CounterSeries started;
     private final CounterSeries received;

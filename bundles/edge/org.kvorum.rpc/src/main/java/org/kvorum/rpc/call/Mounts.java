@@ -45,7 +45,10 @@ public final class Mounts {
                 Stream.concat(there.stream(), Stream.of(service)).toList());
     }
 
-    /** Removes a service, only once if it was added several times. An earlier service with the same name is then served again. */
+    /**
+     * Removes a service, only once if it was added several times. An earlier service with the same name is then served
+     * again.
+     */
     public synchronized void unmount(RpcService service) {
         var there = mounted(service.name());
         var left = new ArrayList<>(there);

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.call;
 
-import org.kvorum.command.TxnRequest;
 import static org.kvorum.bytes.WireReader.BYTES;
 
 import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
+import org.kvorum.command.TxnRequest;
 
 /**
- * Estimates the memory of a request after it is decoded, without decoding it. Decoders share the bytes of the message, so mostly a repeated field can make a
- * request much larger: each element becomes objects, even if it has only two bytes.
+ * Estimates the memory of a request after it is decoded, without decoding it. Decoders share the bytes of the message,
+ * so mostly a repeated field can make a request much larger: each element becomes objects, even if it has only two
+ * bytes.
  */
 public final class RequestBytes {
     /** The objects of a call, approximately. */

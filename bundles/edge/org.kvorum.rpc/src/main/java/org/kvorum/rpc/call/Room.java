@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
-/** Makes the thread that produces an answer wait until its connection has room. Other answers can continue in the meantime. */
+/**
+ * Makes the thread that produces an answer wait until its connection has room. Other answers can continue in the
+ * meantime.
+ */
 public final class Room {
     private static final int LOOK_MILLIS = 100;
 

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of several owners on a limited number of threads. An owner gets another thread only while it has fewer than are free. So one owner can use half of the
- * threads, and another one always finds some. Thread-safe.
+ * Runs the tasks of several owners on a limited number of threads. An owner gets another thread only while it has fewer
+ * than are free. So one owner can use half of the threads, and another one always finds some. Thread-safe.
  */
 final class SharedThreads implements AutoCloseable {
     private static final int IDLE_SECONDS = 5;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Handles calls before and after their handlers, for gRPC and for the JSON gateway: access checks, metrics and errors. */
+/**
+ * Handles calls before and after their handlers, for gRPC and for the JSON gateway: access checks, metrics and errors.
+ */
 @NullMarked
 package org.kvorum.rpc.call;
 

@@ -20,8 +20,8 @@ import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.sockets.AddressText;
 
 /**
- * The common part of unary calls and streams. One object is the listener, the context and the reply of a call, to avoid allocations: calls are frequent and
- * short.
+ * The common part of unary calls and streams. One object is the listener, the context and the reply of a call, to avoid
+ * allocations: calls are frequent and short.
  */
 abstract sealed class GrpcCall implements CallEvents, RpcContext permits UnaryCall, StreamCall {
     final Exchange call;

@@ -18,7 +18,10 @@ import org.kvorum.rpc.http2.CallHandler;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
 
-/** Provides the mounted methods to gRPC. Each call looks up its method, so that services can change while the port is open. Thread-safe. */
+/**
+ * Provides the mounted methods to gRPC. Each call looks up its method, so that services can change while the port is
+ * open. Thread-safe.
+ */
 public final class GrpcMethods implements CallHandler {
     private final Mounts mounts;
     private final CallGate gate;

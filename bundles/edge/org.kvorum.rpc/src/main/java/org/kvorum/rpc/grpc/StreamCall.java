@@ -14,7 +14,10 @@ import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
 
-/** A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock serializes them. */
+/**
+ * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
+ * serializes them.
+ */
 final class StreamCall extends GrpcCall implements ResponseStream, CallGate.LeaderStream {
     /** A stream is not ready while more bytes than this wait in the transport. */
     private static final int READY_BYTES = 256 * 1024;
@@ -112,7 +115,10 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         }
     }
 
-    /** Requests the next message, if there is room for its answer. Otherwise, a client that sends without reading would fill the memory with answers. */
+    /**
+     * Requests the next message, if there is room for its answer. Otherwise, a client that sends without reading would
+     * fill the memory with answers.
+     */
     private void requestNext() {
         if (heldBack && call.isReady()) {
             heldBack = false;

@@ -10,8 +10,8 @@ import java.util.zip.GZIPOutputStream;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Compresses complete pages. It evaluates the header like Netty's compressor, but is not part of a pipeline: there, it would delay the messages of streams, and
- * compress on the event loop.
+ * Compresses complete pages. It evaluates the header like Netty's compressor, but is not part of a pipeline: there, it
+ * would delay the messages of streams, and compress on the event loop.
  */
 final class Compression extends HttpContentCompressor {
     Compression() {

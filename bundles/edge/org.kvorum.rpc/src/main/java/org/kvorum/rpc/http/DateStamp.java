@@ -10,7 +10,10 @@ import io.netty.handler.codec.http.HttpResponse;
 import java.time.InstantSource;
 import java.util.Date;
 
-/** Adds the {@code Date} header to every response, as HTTP requires. Caches read it, and clients that check for clock drift. */
+/**
+ * Adds the {@code Date} header to every response, as HTTP requires. Caches read it, and clients that check for clock
+ * drift.
+ */
 final class DateStamp extends ChannelOutboundHandlerAdapter {
     private final InstantSource clock;
 

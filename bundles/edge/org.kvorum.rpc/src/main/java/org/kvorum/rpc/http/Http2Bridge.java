@@ -23,7 +23,10 @@ import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.Request;
 import org.kvorum.rpc.http2.WebExchange;
 
-/** Serves one request over HTTP/2. Converts the request and its response, so that the handlers for HTTP/1.1 need no changes. */
+/**
+ * Serves one request over HTTP/2. Converts the request and its response, so that the handlers for HTTP/1.1 need no
+ * changes.
+ */
 final class Http2Bridge implements CallEvents, HttpOutput {
     /** A response may repeat the path in a header, and no window limits headers. */
     private static final int PATH_CHARS_MAX = 8 * 1024;

@@ -25,10 +25,16 @@ interface HttpBody {
         return 0;
     }
 
-    /** Called when there is no memory for further parts. Must release the memory, and refuse the request at its end or before. */
+    /**
+     * Called when there is no memory for further parts. Must release the memory, and refuse the request at its end or
+     * before.
+     */
     default void refuse() {}
 
-    /** Returns whether the request is answered also if the client has ended its output, as {@code nc} does. For other requests, this means that the client is gone. */
+    /**
+     * Returns whether the request is answered also if the client has ended its output, as {@code nc} does. For other
+     * requests, this means that the client is gone.
+     */
     default boolean isForPage() {
         return false;
     }

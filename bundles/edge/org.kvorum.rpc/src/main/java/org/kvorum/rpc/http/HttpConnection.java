@@ -139,7 +139,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Stops reading while too many requests, or too large answers, wait. Otherwise, a client that sends without reading would fill the memory. */
+    /**
+     * Stops reading while too many requests, or too large answers, wait. Otherwise, a client that sends without reading
+     * would fill the memory.
+     */
     private void regulate(ChannelHandlerContext ctx) {
         var channel = ctx.channel();
         channel.config().setAutoRead(held.size() < HELD_MAX && channel.isWritable());

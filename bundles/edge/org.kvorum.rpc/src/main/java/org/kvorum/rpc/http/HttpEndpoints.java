@@ -136,7 +136,10 @@ public final class HttpEndpoints {
         return served.open(exchange, current);
     }
 
-    /** The gateway identifies users only by tokens. Refuses a certificate that names a user, because the request would not be made as that user. */
+    /**
+     * The gateway identifies users only by tokens. Refuses a certificate that names a user, because the request would
+     * not be made as that user.
+     */
     private boolean refusesCertificate(HttpExchange exchange) {
         boolean named = usersFromCertificates
                 && member.auth().isEnabled()

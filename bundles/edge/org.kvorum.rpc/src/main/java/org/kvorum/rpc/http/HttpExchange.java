@@ -182,7 +182,10 @@ final class HttpExchange {
         output.end(LastHttpContent.EMPTY_LAST_CONTENT, keepAlive);
     }
 
-    /** Upgrades the connection to a WebSocket, over which the router serves a stream. Answers with an error if the request is invalid. */
+    /**
+     * Upgrades the connection to a WebSocket, over which the router serves a stream. Answers with an error if the
+     * request is invalid.
+     */
     void becomeWebSocket(HttpRouter router, int frameBytesMax) {
         if (!method().equals("GET")) {
             text(405, "Method Not Allowed\n");

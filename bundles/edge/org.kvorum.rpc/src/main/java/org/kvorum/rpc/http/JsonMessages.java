@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.kvorum.bytes.Bytes;
 
-/** Converts messages to the JSON of the gateway: original field names, no default values, 64-bit numbers as text. Thread-safe. */
+/**
+ * Converts messages to the JSON of the gateway: original field names, no default values, 64-bit numbers as text.
+ * Thread-safe.
+ */
 final class JsonMessages {
     private final JsonFormat.Printer printer =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();

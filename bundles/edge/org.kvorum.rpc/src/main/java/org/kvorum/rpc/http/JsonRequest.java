@@ -19,8 +19,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * Converts a request from JSON to protobuf while it is read. There is no tree of its values, so time and memory are in proportion to the text. Unknown fields
- * and unknown names of enum values are ignored, as in etcd.
+ * Converts a request from JSON to protobuf while it is read. There is no tree of its values, so time and memory are in
+ * proportion to the text. Unknown fields and unknown names of enum values are ignored, as in etcd.
  */
 final class JsonRequest {
     /** A conversion needs at most this many times the size of the text, for a moment. */

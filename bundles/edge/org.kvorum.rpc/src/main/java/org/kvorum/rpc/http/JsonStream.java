@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Converts a long message to JSON while it is read. Handles only the fields that can be long, which are embedded messages and byte strings;
- * {@link JsonMessages} converts all others. The fields must be in the order of their numbers, as every encoder writes them.
+ * Converts a long message to JSON while it is read. Handles only the fields that can be long, which are embedded
+ * messages and byte strings; {@link JsonMessages} converts all others. The fields must be in the order of their
+ * numbers, as every encoder writes them.
  */
 final class JsonStream {
     private static final int LONG_BYTES = 64 * 1024;

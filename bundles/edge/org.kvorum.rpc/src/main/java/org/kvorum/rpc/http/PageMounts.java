@@ -29,7 +29,9 @@ public final class PageMounts {
         mounts.removeIf(mount -> mount.pages().equals(pages));
     }
 
-    /** Returns the pages for a path, those with the longest path if there are several; {@code null} if there are none. */
+    /**
+     * Returns the pages for a path, those with the longest path if there are several; {@code null} if there are none.
+     */
     @Nullable
     WebPages find(String path) {
         Mount best = null;

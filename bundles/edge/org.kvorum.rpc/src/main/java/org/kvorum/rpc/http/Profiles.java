@@ -14,8 +14,8 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The pages below {@code /debug/pprof}, with what a Java virtual machine has instead of Go's profiles. They come from its diagnostic commands, which {@code jcmd}
- * uses as well.
+ * The pages below {@code /debug/pprof}, with what a Java virtual machine has instead of Go's profiles. They come from
+ * its diagnostic commands, which {@code jcmd} uses as well.
  */
 final class Profiles {
     static final String PREFIX = "/debug/pprof/";

@@ -40,8 +40,9 @@ import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.sockets.RequestDecoder;
 
 /**
- * Serves a stream of the gateway over a WebSocket. Converts received frames to the body of a POST request, and each message of the response to a frame, so that
- * the HTTP handlers need no changes. The body ends only with the connection, so a unary call gets no answer, as in etcd.
+ * Serves a stream of the gateway over a WebSocket. Converts received frames to the body of a POST request, and each
+ * message of the response to a frame, so that the HTTP handlers need no changes. The body ends only with the
+ * connection, so a unary call gets no answer, as in etcd.
  */
 final class WebSocketBridge extends ChannelDuplexHandler {
     private static final String BEARER = "Bearer";

@@ -9,7 +9,10 @@ public interface CallEvents {
     /** Called when the client sends no more messages. */
     void onHalfClose();
 
-    /** Called when nothing can be sent any more, because the client has disconnected or cancelled the call, or its time is over. */
+    /**
+     * Called when nothing can be sent any more, because the client has disconnected or cancelled the call, or its time
+     * is over.
+     */
     void onCancel();
 
     /** Called when everything has been sent, instead of {@link #onCancel}. */

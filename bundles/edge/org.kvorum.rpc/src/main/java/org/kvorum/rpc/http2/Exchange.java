@@ -7,7 +7,10 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 
-/** The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is ignored. Thread-safe; never blocks. */
+/**
+ * The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is
+ * ignored. Thread-safe; never blocks.
+ */
 public interface Exchange {
     /** Returns the full name of the method, for example {@code etcdserverpb.KV/Put}. */
     String method();

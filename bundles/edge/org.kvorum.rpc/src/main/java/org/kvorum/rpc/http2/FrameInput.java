@@ -5,7 +5,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Received bytes with a position. Arrays need fewer steps for each byte than Netty's buffers, which matters before the JVM has compiled them. Not thread-safe.
+ * Received bytes with a position. Arrays need fewer steps for each byte than Netty's buffers, which matters before the
+ * JVM has compiled them. Not thread-safe.
  *
  * <p>Reading beyond the end is an error of the caller.
  */

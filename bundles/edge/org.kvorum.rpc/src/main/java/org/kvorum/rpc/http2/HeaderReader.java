@@ -7,9 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the headers of requests (HPACK, RFC 7541). One object for each connection, because the headers of a request can refer to those of earlier ones.
+ * Decodes the headers of requests (HPACK, RFC 7541). One object for each connection, because the headers of a request
+ * can refer to those of earlier ones.
  *
- * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the table changes, so their results are kept.
+ * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the table
+ * changes, so their results are kept.
  */
 final class HeaderReader {
     /** The size of the table, which clients may reduce. */
@@ -19,8 +21,8 @@ final class HeaderReader {
     private static final int TABLE_FIELDS_MAX = TABLE_BYTES_MAX / 32;
 
     /**
-     * One byte can name a field of 4 KiB, again and again. A request may name the whole table twice; beyond that, each of its bytes may stand for this many, which is
-     * twice the largest static field.
+     * One byte can name a field of 4 KiB, again and again. A request may name the whole table twice; beyond that, each
+     * of its bytes may stand for this many, which is twice the largest static field.
      */
     private static final int EXPANSION_MAX = 128;
 

@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 import org.kvorum.api.kv.StatusCode;
 
 /**
- * Writes the headers and trailers of responses (HPACK, RFC 7541). One object for each connection; the frames must be sent in the order in which they are written.
+ * Writes the headers and trailers of responses (HPACK, RFC 7541). One object for each connection; the frames must be
+ * sent in the order in which they are written.
  *
  * <p>The fields of successful calls are put into the table of the client once, and need one byte each from then on.
  */
@@ -24,7 +25,10 @@ final class HeaderWriter {
     private static final byte[] ZERO = ascii("0");
     private static final String HEX = "0123456789ABCDEF";
 
-    /** The positions of {@code content-type: application/grpc} and {@code grpc-status: 0} in the client's table; 0 if they are not there. */
+    /**
+     * The positions of {@code content-type: application/grpc} and {@code grpc-status: 0} in the client's table; 0 if
+     * they are not there.
+     */
     private int typeIndex;
 
     private int okIndex;
@@ -154,7 +158,9 @@ final class HeaderWriter {
         out.u8(rest);
     }
 
-    /** Returns the text with all bytes except printable ASCII characters as {@code %XX}. A very long one is shortened. */
+    /**
+     * Returns the text with all bytes except printable ASCII characters as {@code %XX}. A very long one is shortened.
+     */
     private static byte[] encode(String text) {
         var bytes = text.getBytes(StandardCharsets.UTF_8);
         var encoded = new StringBuilder(bytes.length);

@@ -29,11 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's side of one HTTP/2 connection (RFC 9113), made for gRPC. It must receive the first bytes of the client, because it replaces a handler that has only looked
- * at them.
+ * The server's side of one HTTP/2 connection (RFC 9113), made for gRPC. It must receive the first bytes of the client,
+ * because it replaces a handler that has only looked at them.
  *
- * <p>Everything runs on the event loop of the connection, except {@link #submit} and {@link #execute}. Output of other threads is collected, so that the responses of
- * one batch leave in one write. Data is written only as fast as the client reads; the rest waits in its stream.
+ * <p>Everything runs on the event loop of the connection, except {@link #submit} and {@link #execute}. Output of other
+ * threads is collected, so that the responses of one batch leave in one write. Data is written only as fast as the
+ * client reads; the rest waits in its stream.
  */
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** How much a client may send on one stream before the call has accepted it. */
@@ -75,7 +76,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** The streams whose output waits until the connection can take more. */
     private final Set<Http2Stream> waiting = new LinkedHashSet<>();
 
-    /** The streams whose output waits for their own window. The first one is the first that a larger initial window lets continue. */
+    /**
+     * The streams whose output waits for their own window. The first one is the first that a larger initial window lets
+     * continue.
+     */
     private final TreeSet<Http2Stream> stalled =
             new TreeSet<>((a, b) -> a.credit == b.credit ? a.id - b.id : Long.compare(b.credit, a.credit));
 
@@ -115,7 +119,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private int lastStream;
 
-    /** The highest stream that the server has ended before the client did. Frames may still be on their way for it, and for lower ones. */
+    /**
+     * The highest stream that the server has ended before the client did. Frames may still be on their way for it, and
+     * for lower ones.
+     */
     private int lastCutOff;
 
     private long window = Frames.DEFAULT_WINDOW_BYTES;
@@ -185,7 +192,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         unreadBytes += change;
     }
 
-    /** Returns whether the current thread handles data of this client just now. Only then, other methods for streams can be called without {@link #execute}. */
+    /**
+     * Returns whether the current thread handles data of this client just now. Only then, other methods for streams can
+     * be called without {@link #execute}.
+     */
     boolean isReading() {
         return reading && context().executor().inEventLoop();
     }
@@ -385,8 +395,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends only the output, and lets the client close the connection when it has received everything. If it sends something to a closed socket, such as an update of a
-     * window, the system discards what is still on its way to the client.
+     * Ends only the output, and lets the client close the connection when it has received everything. If it sends
+     * something to a closed socket, such as an update of a window, the system discards what is still on its way to the
+     * client.
      */
     private void endOutput() {
         var channel = context().channel();
@@ -787,7 +798,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns the stream whose turn it is. Wakes other streams only while the connection can take more, so that a small window does not visit all of them. */
+    /**
+     * Returns the stream whose turn it is. Wakes other streams only while the connection can take more, so that a small
+     * window does not visit all of them.
+     */
     private @Nullable Http2Stream nextTurn() {
         if (!(waiting.isEmpty() && stalled.isEmpty()) && window > 0 && hasRoom()) {
             if (!stalled.isEmpty() && streamWindow + stalled.first().credit > 0) {
@@ -953,8 +967,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Ends a call whose deadline has passed. In the middle of a message, it first gives the client time to end the call itself: the client would report the end as an
-     * incomplete message, not as its deadline.
+     * Ends a call whose deadline has passed. In the middle of a message, it first gives the client time to end the call
+     * itself: the client would report the end as an incomplete message, not as its deadline.
      */
     private void endOverdue(Http2Stream call, long now) {
         if (call.isInMessage() && !call.overdue) {

@@ -16,12 +16,18 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.RequestBytes;
 
-/** A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the event loop of the connection. */
+/**
+ * A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the
+ * event loop of the connection.
+ */
 final class Http2Stream implements Exchange, WebExchange, LongPredicate {
     private static final AtomicIntegerFieldUpdater<Http2Stream> UNSENT =
             AtomicIntegerFieldUpdater.newUpdater(Http2Stream.class, "unsent");
 
-    /** Larger answers are not compressed, because that would block the thread, which serves other clients too, for milliseconds. */
+    /**
+     * Larger answers are not compressed, because that would block the thread, which serves other clients too, for
+     * milliseconds.
+     */
     private static final int COMPRESSED_BYTES_MAX = 64 * 1024;
 
     private static final int READY_BYTES = 32 * 1024;
@@ -49,7 +55,10 @@ final class Http2Stream implements Exchange, WebExchange, LongPredicate {
     /** How much memory the call uses, without its output. */
     private long used;
 
-    /** The memory of the last message when it is decoded. Its receiver may keep it until the next one, or until the call ends. */
+    /**
+     * The memory of the last message when it is decoded. Its receiver may keep it until the next one, or until the call
+     * ends.
+     */
     private long messageBytes;
 
     private @Nullable Output first;

@@ -4,14 +4,17 @@ package org.kvorum.rpc.http2;
 /**
  * Decodes strings that are compressed with the Huffman code of HPACK (RFC 7541, appendix B).
  *
- * <p>The code is canonical: codes of the same length are consecutive numbers, in the order of their symbols. So the lengths determine all codes.
+ * <p>The code is canonical: codes of the same length are consecutive numbers, in the order of their symbols. So the
+ * lengths determine all codes.
  */
 final class Huffman {
     private static final int LENGTH_MIN = 5;
     private static final int LENGTH_MAX = 30;
     private static final int END = 256;
 
-    /** The length of each symbol's code, as a letter: A is 5. The last one is the end of the string, which never occurs. */
+    /**
+     * The length of each symbol's code, as a letter: A is 5. The last one is the end of the string, which never occurs.
+     */
     private static final String LENGTHS =
             "ISXXXXXXXTZXXZXXXXXXXXZXXXXXXXXXBFFHIBDGFFDGDBBBAAABBBBBBBCDKBHFIBCCCCCCCCCCCCCCCCCCCCCCDCDIOIJBKABABABBBACCBBBABCBAABCCCCCKGJIX"
                     + "PRPPRRRSRSSSSSTSTTRSTSSSSQRSRSSTRQPRRSSQSRRTQRSSQQRQSRSSPRRRSRRSVVPORSRUVVVWWVTUOQVWWVWTQQVVXWWWPTPQRQQSRRUUTTVSVWVVWWWWWXWWWWWVZ";
@@ -19,7 +22,10 @@ final class Huffman {
     /** All symbols, ordered by the length of their code. */
     private static final short[] SYMBOLS = new short[END + 1];
 
-    /** For each length, the smallest number that is too large for a code of this length, and the difference between a code and its position in the table. */
+    /**
+     * For each length, the smallest number that is too large for a code of this length, and the difference between a
+     * code and its position in the table.
+     */
     private static final int[] LIMITS = new int[LENGTH_MAX + 1];
 
     private static final int[] OFFSETS = new int[LENGTH_MAX + 1];
@@ -43,7 +49,8 @@ final class Huffman {
     private Huffman() {}
 
     /**
-     * Decodes the next {@code length} bytes of the buffer into the target, which must have room for eight fifths of them. Returns the number of decoded bytes.
+     * Decodes the next {@code length} bytes of the buffer into the target, which must have room for eight fifths of
+     * them. Returns the number of decoded bytes.
      *
      * @throws Http2Error if the code is invalid
      */

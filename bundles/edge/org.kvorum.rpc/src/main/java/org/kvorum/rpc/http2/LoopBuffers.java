@@ -7,8 +7,8 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
 
 /**
- * The buffers that all connections of one event loop share. A connection uses them only while it handles an event, so there is no need for buffers of its own, or
- * for a pool of them.
+ * The buffers that all connections of one event loop share. A connection uses them only while it handles an event, so
+ * there is no need for buffers of its own, or for a pool of them.
  */
 final class LoopBuffers {
     static final int SOCKET_BYTES = 128 * 1024;
@@ -55,7 +55,10 @@ final class LoopBuffers {
         return buffer;
     }
 
-    /** Returns the shared buffer, or a new one if the shared one is still in use or too small. The receiver must release it. */
+    /**
+     * Returns the shared buffer, or a new one if the shared one is still in use or too small. The receiver must release
+     * it.
+     */
     private static ByteBuf share(ByteBuf shared, int bytes, ByteBufAllocator allocator) {
         return shared.refCnt() == 1 && bytes <= SOCKET_BYTES ? shared.clear().retain() : allocator.directBuffer(bytes);
     }

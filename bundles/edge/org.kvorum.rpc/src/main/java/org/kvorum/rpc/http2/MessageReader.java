@@ -11,7 +11,10 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 
-/** Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of grpc-go. */
+/**
+ * Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of
+ * grpc-go.
+ */
 final class MessageReader {
     private static final int PREFIX_BYTES = 5;
 
@@ -42,8 +45,8 @@ final class MessageReader {
     }
 
     /**
-     * Reads until a message is complete, at most up to the index {@code end} of the buffer. Returns {@code null} if there is no complete message. After a refusal,
-     * the rest of the call is skipped.
+     * Reads until a message is complete, at most up to the index {@code end} of the buffer. Returns {@code null} if
+     * there is no complete message. After a refusal, the rest of the call is skipped.
      */
     @Nullable
     Request next(FrameInput in, int end) {

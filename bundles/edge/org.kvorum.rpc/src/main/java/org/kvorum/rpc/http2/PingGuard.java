@@ -4,8 +4,8 @@ package org.kvorum.rpc.http2;
 /** Finds clients that ping too often, by the same rules as other gRPC servers. */
 final class PingGuard {
     /**
-     * Clients may ping this many times more often than configured. grpc-go ignores the first ping after each answer, so it tolerates clients that send only a
-     * few pings, such as those for Python.
+     * Clients may ping this many times more often than configured. grpc-go ignores the first ping after each answer, so
+     * it tolerates clients that send only a few pings, such as those for Python.
      */
     private static final int PATIENCE = 10;
 

@@ -7,8 +7,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * Provides the buffers into which one channel reads. They are small at first, because other handlers may keep them until a message is complete. A connection for gRPC
- * without TLS copies everything at once, so it can use the buffer of its event loop.
+ * Provides the buffers into which one channel reads. They are small at first, because other handlers may keep them
+ * until a message is complete. A connection for gRPC without TLS copies everything at once, so it can use the buffer of
+ * its event loop.
  */
 public final class SocketReads extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int BYTES_MIN = 2 * 1024;
@@ -17,7 +18,10 @@ public final class SocketReads extends DefaultMaxMessagesRecvByteBufAllocator {
     /** Event loop only. */
     private boolean shared;
 
-    /** Lets the channel read into the buffer of its event loop from now on. The first handler must release each buffer before it returns. */
+    /**
+     * Lets the channel read into the buffer of its event loop from now on. The first handler must release each buffer
+     * before it returns.
+     */
     public static void share(Channel channel) {
         if (channel.config().getRecvByteBufAllocator() instanceof SocketReads reads) {
             reads.shared = true;

@@ -5,9 +5,14 @@ import io.netty.channel.Channel;
 import java.util.Map;
 import org.kvorum.bytes.Bytes;
 
-/** A request that is not for gRPC, for example for a page, and the way to its client. After the end, all output is ignored. Thread-safe; never blocks. */
+/**
+ * A request that is not for gRPC, for example for a page, and the way to its client. After the end, all output is
+ * ignored. Thread-safe; never blocks.
+ */
 public interface WebExchange {
-    /** Returns the headers by their lower-case names, including {@code :method}, {@code :path} and {@code :authority}. */
+    /**
+     * Returns the headers by their lower-case names, including {@code :method}, {@code :path} and {@code :authority}.
+     */
     Map<String, String> headers();
 
     /** Returns the connection, which other requests use too. */

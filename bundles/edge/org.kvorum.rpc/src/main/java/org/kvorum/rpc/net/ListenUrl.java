@@ -4,12 +4,14 @@ package org.kvorum.rpc.net;
 import org.kvorum.text.Url;
 
 /**
- * An address to listen on, for example {@code http://localhost:2379}, {@code https://[::1]:2379} or {@code unix://localhost:0}.
+ * An address to listen on, for example {@code http://localhost:2379}, {@code https://[::1]:2379} or
+ * {@code unix://localhost:0}.
  *
  * @param text as it was given
  * @param secure whether it is for TLS
  * @param unix whether it names a socket file
- * @param host the host without brackets; for a socket file its path, relative to the working directory unless it begins with a slash
+ * @param host the host without brackets; for a socket file its path, relative to the working directory unless it begins
+ *     with a slash
  * @param port the port, 0 for any
  */
 public record ListenUrl(String text, boolean secure, boolean unix, String host, int port) {

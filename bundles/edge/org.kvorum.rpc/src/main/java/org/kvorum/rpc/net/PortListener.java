@@ -69,7 +69,10 @@ final class PortListener {
         return server.localAddress();
     }
 
-    /** Stops accepting connections, closes idle ones, and closes the others after a grace period. Returns when all are closed. */
+    /**
+     * Stops accepting connections, closes idle ones, and closes the others after a grace period. Returns when all are
+     * closed.
+     */
     void close(long graceMillis) {
         server.close().awaitUninterruptibly(graceMillis);
         for (var connection : connections) {

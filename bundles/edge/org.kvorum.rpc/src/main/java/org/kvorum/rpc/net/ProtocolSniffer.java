@@ -14,7 +14,10 @@ import org.kvorum.rpc.http2.Http2Connection;
 import org.kvorum.rpc.http2.SocketReads;
 import org.kvorum.tls.CertificateNames;
 
-/** The first handler of a connection. It makes HTTP/2, which gRPC needs, and HTTP/1.1 possible on one port: HTTP/2 starts with a preface. Then it removes itself. */
+/**
+ * The first handler of a connection. It makes HTTP/2, which gRPC needs, and HTTP/1.1 possible on one port: HTTP/2
+ * starts with a preface. Then it removes itself.
+ */
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
 

@@ -115,7 +115,10 @@ public final class LeaseService implements RpcService {
         });
     }
 
-    /** A stream of renewals. Each one starts after the previous one is answered, so that the answers are in the order of the requests. */
+    /**
+     * A stream of renewals. Each one starts after the previous one is answered, so that the answers are in the order of
+     * the requests.
+     */
     private final class KeepAlive implements RequestStream {
         /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
         private static final int WAITING_MAX = 1 << 17;
@@ -197,7 +200,10 @@ public final class LeaseService implements RpcService {
             waiting.clear();
         }
 
-        /** Renews leases until an answer is not available at once. This is a loop and not a recursion, because thousands of requests may be waiting. */
+        /**
+         * Renews leases until an answer is not available at once. This is a loop and not a recursion, because thousands
+         * of requests may be waiting.
+         */
         private void renewAll() {
             for (var next = takeNext(); next != null; next = takeNext()) {
                 long id = next;

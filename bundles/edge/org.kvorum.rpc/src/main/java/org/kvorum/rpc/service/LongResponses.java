@@ -9,7 +9,9 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.bytes.WireWriter;
 
-/** Encodes the responses of the KV service with pairs that are still in the store. {@link Responses} encodes all others. */
+/**
+ * Encodes the responses of the KV service with pairs that are still in the store. {@link Responses} encodes all others.
+ */
 final class LongResponses {
     private static final int FIELDS = 64;
 

@@ -10,7 +10,10 @@ import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
-/** A response with pairs that are still in the store. It is built field by field, like a message; embedded messages must be built first. */
+/**
+ * A response with pairs that are still in the store. It is built field by field, like a message; embedded messages must
+ * be built first.
+ */
 final class PairsMessage implements LongMessage {
     private static final int TAG_AND_LENGTH = 12;
 
@@ -32,7 +35,10 @@ final class PairsMessage implements LongMessage {
                 return 1 + WireWriter.varintSize(length) + length;
             }
 
-            /** Appends successive pairs. The writer must have room for all that follows, because its array must not be replaced. */
+            /**
+             * Appends successive pairs. The writer must have room for all that follows, because its array must not be
+             * replaced.
+             */
             void write(int from, int to, WireWriter out) {
                 var positions = new int[to - from];
                 for (int i = from; i < to; i++) {
@@ -113,7 +119,10 @@ final class PairsMessage implements LongMessage {
         return new Parts();
     }
 
-    /** Returns the whole message. Faster than to collect its parts, because all pairs are read at once, into their places. */
+    /**
+     * Returns the whole message. Faster than to collect its parts, because all pairs are read at once, into their
+     * places.
+     */
     @Override
     public Bytes gather() {
         try {

@@ -18,7 +18,8 @@ import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 
 /**
- * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only when the transport has room for it.
+ * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only
+ * when the transport has room for it.
  *
  * <p>The chunks grow and shrink so that each is about as large as the largest request.
  */

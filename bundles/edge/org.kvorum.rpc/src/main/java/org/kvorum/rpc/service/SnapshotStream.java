@@ -17,8 +17,9 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A background loop reads the chunks in runs. A
- * run ends when the transport has no more room; the next one starts when there is room again.
+ * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A
+ * background loop reads the chunks in runs. A run ends when the transport has no more room; the next one starts when
+ * there is room again.
  */
 final class SnapshotStream implements RequestStream {
     private static final int CHUNK_BYTES = 32 * 1024;

@@ -5,7 +5,10 @@ import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 
-/** Measures how long it takes to pass messages of watches to their connection, under the names of etcd's send loop. Thread-safe. */
+/**
+ * Measures how long it takes to pass messages of watches to their connection, under the names of etcd's send loop.
+ * Thread-safe.
+ */
 public final class WatchTimes {
     private final Ticker ticker;
     private final HistogramSeries events;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** etcd's services as handlers over encoded messages: decode, check, ask the member, encode. They do not depend on a transport. */
+/**
+ * etcd's services as handlers over encoded messages: decode, check, ask the member, encode. They do not depend on a
+ * transport.
+ */
 @NullMarked
 package org.kvorum.rpc.service;
 

@@ -46,7 +46,9 @@ public final class FakeHub implements WatchHub {
         }
     }
 
-    /** Ends all watchers, as if their next events were compacted. Their ids stay in use until the client cancels them. */
+    /**
+     * Ends all watchers, as if their next events were compacted. Their ids stay in use until the client cancels them.
+     */
     public void compact(long revision) {
         for (var stream : streams) {
             synchronized (stream) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
-import org.kvorum.api.member.Method;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -10,12 +9,14 @@ import java.util.function.Supplier;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KeyUsage;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.text.GoDuration;
 
 /**
- * How much of its limits one user has used, or the requests for the keys of one prefix. Methods throw a {@link RequestException} if a limit is reached. Running
- * requests count as if they had succeeded, so that many at once cannot pass a limit. Thread-safe.
+ * How much of its limits one user has used, or the requests for the keys of one prefix. Methods throw a
+ * {@link RequestException} if a limit is reached. Running requests count as if they had succeeded, so that many at once
+ * cannot pass a limit. Thread-safe.
  */
 final class Account {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -53,7 +54,10 @@ final class Account {
         limit = next;
     }
 
-    /** Counts a call, unless it comes too early. Renewals have a rate of their own, so that other requests cannot make a lease expire. */
+    /**
+     * Counts a call, unless it comes too early. Renewals have a rate of their own, so that other requests cannot make a
+     * lease expire.
+     */
     void call(Ticker ticker, Method method) {
         var current = limit;
         if (current.isPaced()) {
@@ -136,7 +140,8 @@ final class Account {
     /**
      * Begins a write that adds to the keys.
      *
-     * @param stored returns what is in the store. It is called under the lock: a write that ends meanwhile must be there, or still count as running
+     * @param stored returns what is in the store. It is called under the lock: a write that ends meanwhile must be
+     *     there, or still count as running
      */
     synchronized void beginWrite(Supplier<KeyUsage> stored, KeyUsage added) {
         var current = limit;

@@ -12,7 +12,10 @@ import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 
-/** The accounts of all users, or of all prefixes. Many names without limits share one account, so that clients cannot fill the memory or the metrics. Thread-safe. */
+/**
+ * The accounts of all users, or of all prefixes. Many names without limits share one account, so that clients cannot
+ * fill the memory or the metrics. Thread-safe.
+ */
 final class AccountBook<K> {
     static final String USER = "user";
 

@@ -30,8 +30,9 @@ import org.kvorum.command.Touch;
 import org.kvorum.server.auth.Permissions;
 
 /**
- * Counts the permitted requests of all clients by user and by prefix, and refuses those that exceed a limit. A request counts for every limited prefix whose keys it
- * touches. If there is none, it counts for the {@link KeyGroup} of its first key. Thread-safe; never blocks.
+ * Counts the permitted requests of all clients by user and by prefix, and refuses those that exceed a limit. A request
+ * counts for every limited prefix whose keys it touches. If there is none, it counts for the {@link KeyGroup} of its
+ * first key. Thread-safe; never blocks.
  */
 final class Accounts {
     /** A read of more keys, or of more bytes, is a large one. */
@@ -39,7 +40,10 @@ final class Accounts {
 
     private static final long LARGE_READ_BYTES = 1 << 20;
 
-    /** Clients that are no users share this many accounts, by their address. So one of them cannot use up the logins of all. */
+    /**
+     * Clients that are no users share this many accounts, by their address. So one of them cannot use up the logins of
+     * all.
+     */
     private static final int STRANGERS = 1024;
 
     private final Permissions permissions;
@@ -202,7 +206,10 @@ final class Accounts {
         return hold.releases.isEmpty() ? null : hold;
     }
 
-    /** Returns the most that the puts can add to each prefix with a limit for it. Nothing is subtracted, because any branch may be the one that runs. */
+    /**
+     * Returns the most that the puts can add to each prefix with a limit for it. Nothing is subtracted, because any
+     * branch may be the one that runs.
+     */
     private Map<Bytes, KeyUsage> growth(List<Touch> touches, Limits current) {
         if (current.prefixes().isEmpty()) {
             return Map.of();

@@ -26,14 +26,16 @@ import org.kvorum.server.auth.Permissions;
 import org.kvorum.text.FileFailure;
 
 /**
- * Takes every request through the same steps, by whichever way it has arrived. The caller is known, and the {@link Request} states the keys.
+ * Takes every request through the same steps, by whichever way it has arrived. The caller is known, and the
+ * {@link Request} states the keys.
  *
  * <pre>
  *   may it? ──► is it within its limits? ──► do it ──► record it
  *      └─ no ───────────┴─ no ──────────────────────────────▲
  * </pre>
  *
- * Nothing is counted or looked up for a caller before the first step has passed. Thread-safe; blocks only if the audit policy says so.
+ * Nothing is counted or looked up for a caller before the first step has passed. Thread-safe; blocks only if the audit
+ * policy says so.
  */
 public final class Admission implements AutoCloseable {
     private final Permissions permissions;
@@ -82,8 +84,9 @@ public final class Admission implements AutoCloseable {
     /**
      * Admits a request and runs it.
      *
-     * @param linearizable whether the request must see all acknowledged changes of users and roles. Then it is refused only after this member has caught up. Whether it
-     *     is still permitted at that time is for the action to check: writes are checked again when they are applied
+     * @param linearizable whether the request must see all acknowledged changes of users and roles. Then it is refused
+     *     only after this member has caught up. Whether it is still permitted at that time is for the action to check:
+     *     writes are checked again when they are applied
      * @param action gets the caller as it was permitted; may throw
      */
     public <T> CompletableFuture<T> run(
@@ -101,7 +104,9 @@ public final class Admission implements AutoCloseable {
         return entry == null ? answer : after(answer, entry::end);
     }
 
-    /** Identifies the caller again, because any change of a user or role since the first time makes it look outdated. */
+    /**
+     * Identifies the caller again, because any change of a user or role since the first time makes it look outdated.
+     */
     private <T> CompletableFuture<T> secondAttempt(
             Request request, Caller first, Function<Caller, CompletableFuture<T>> action) {
         var caller = permissions.renewed(first);
@@ -148,7 +153,10 @@ public final class Admission implements AutoCloseable {
         }
     }
 
-    /** Returns a future that completes like the answer, but only after the step. So a client never learns the outcome before its limits and the audit log do. */
+    /**
+     * Returns a future that completes like the answer, but only after the step. So a client never learns the outcome
+     * before its limits and the audit log do.
+     */
     private static <T> CompletableFuture<T> after(
             CompletableFuture<T> answer, BiConsumer<@Nullable Object, @Nullable Throwable> step) {
         var later = new CompletableFuture<T>();

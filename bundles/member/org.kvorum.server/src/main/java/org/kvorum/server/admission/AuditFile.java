@@ -14,7 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * The output of an audit log: a file with its predecessors {@code FILE.1}, {@code FILE.2} and so on, the standard output, or the journal of systemd. One thread at a time.
+ * The output of an audit log: a file with its predecessors {@code FILE.1}, {@code FILE.2} and so on, the standard
+ * output, or the journal of systemd. One thread at a time.
  */
 final class AuditFile implements AutoCloseable {
     private static final String STANDARD_OUTPUT = "stdout";

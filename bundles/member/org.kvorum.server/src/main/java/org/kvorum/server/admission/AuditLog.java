@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a line in JSON for each request that the policy includes, and for each refused login and request. It contains keys, but never values or passwords. Every field has
- * a bound. Thread-safe; a thread of its own writes the file.
+ * Writes a line in JSON for each request that the policy includes, and for each refused login and request. It contains
+ * keys, but never values or passwords. Every field has a bound. Thread-safe; a thread of its own writes the file.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
@@ -91,7 +91,9 @@ final class AuditLog implements AutoCloseable {
         writer.schedule(FLOOD_INTERVAL, this::endInterval);
     }
 
-    /** Begins the line of a request. This must come before the request runs, because a revoked lease no longer has keys. */
+    /**
+     * Begins the line of a request. This must come before the request runs, because a revoked lease no longer has keys.
+     */
     Entry begin(Request request, Caller caller) {
         return new Entry(request, caller);
     }
@@ -102,7 +104,10 @@ final class AuditLog implements AutoCloseable {
         private final Caller caller;
         private final long begunNanos = ticker.nanos();
 
-        /** For each rule that includes the request, the keys that make it do so: the first ones that are written, or else that are read. */
+        /**
+         * For each rule that includes the request, the keys that make it do so: the first ones that are written, or
+         * else that are read.
+         */
         private final Map<AuditPolicy.Rule, KeyRange> reasons = new LinkedHashMap<>();
 
         private final boolean included;
@@ -161,7 +166,10 @@ final class AuditLog implements AutoCloseable {
             }
         }
 
-        /** Lists what a transaction has really changed, because its text was cut. These lines cost their client space in the database, so it cannot flood with them. */
+        /**
+         * Lists what a transaction has really changed, because its text was cut. These lines cost their client space in
+         * the database, so it cannot flood with them.
+         */
         private void addChanges(TxnRequest txn, WriteResult.Txn result, StringBuilder keys) {
             var branch = result.succeeded() ? txn.success() : txn.failure();
             for (int i = 0; i < result.responses().size(); i++) {

@@ -19,7 +19,8 @@ import org.kvorum.text.FileFailure;
  * Selects the requests for the audit log.
  *
  * @param rules for each key, the first one that matches counts
- * @param blocks whether requests wait if the log cannot be written fast enough; otherwise their lines are dropped and counted
+ * @param blocks whether requests wait if the log cannot be written fast enough; otherwise their lines are dropped and
+ *     counted
  * @param fileMegabytes the size at which a new file begins
  * @param files the number of files that are kept
  */
@@ -111,7 +112,10 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
                 .isPresent();
     }
 
-    /** Returns the rule that includes the use of any of the keys; {@code null} if none does. A rule can only leave out the keys that it covers. */
+    /**
+     * Returns the rule that includes the use of any of the keys; {@code null} if none does. A rule can only leave out
+     * the keys that it covers.
+     */
     @Nullable
     Rule including(String user, KeyRange keys, boolean write) {
         for (var rule : rules) {

@@ -4,7 +4,10 @@ package org.kvorum.server.admission;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Limits the lines that refused clients cause in one interval, so that they cannot push other lines out of the audit log. Counts those that it leaves out. Thread-safe. */
+/**
+ * Limits the lines that refused clients cause in one interval, so that they cannot push other lines out of the audit
+ * log. Counts those that it leaves out. Thread-safe.
+ */
 final class Floods {
     private static final int LINES_OF_A_CLIENT_MAX = 100;
     private static final int LINES_MAX = 300;

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** An object in a file with rules. Its methods throw an {@link IllegalArgumentException} with a text for the operator if a value is not valid. */
+/**
+ * An object in a file with rules. Its methods throw an {@link IllegalArgumentException} with a text for the operator if
+ * a value is not valid.
+ */
 final class RuleObject {
     private final JsonObject json;
 

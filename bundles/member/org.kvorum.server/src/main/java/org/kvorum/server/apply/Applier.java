@@ -33,7 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies committed entries on its own loop, in order and in batches. The changes of a batch become visible together; then the waiting requests are answered.
+ * Applies committed entries on its own loop, in order and in batches. The changes of a batch become visible together;
+ * then the waiting requests are answered.
  *
  * <p>Skips entries that the store already contains: after a restart, the engine may be ahead of the log's snapshot.
  */
@@ -48,7 +49,10 @@ public final class Applier {
     /** The most entries that become visible together. More would delay the answers to the first ones. */
     private static final int BATCH_MAX = 1024;
 
-    /** Each publish compacts a piece of the index. Without writes, the applier publishes at this interval until the compaction is complete. */
+    /**
+     * Each publish compacts a piece of the index. Without writes, the applier publishes at this interval until the
+     * compaction is complete.
+     */
     private static final Duration INDEX_COMPACTION_INTERVAL = Duration.ofMillis(2);
 
     /** Effects of applied entries outside the state machine. */
@@ -56,7 +60,10 @@ public final class Applier {
         /** Replaces the current state with the state of the snapshot, then runs the task on the apply loop. */
         void install(Snapshot snapshot, Runnable installed);
 
-        /** Called when all entries up to the index are applied and visible. {@code bytes} is the size of the entries since the last call. */
+        /**
+         * Called when all entries up to the index are applied and visible. {@code bytes} is the size of the entries
+         * since the last call.
+         */
         void applied(long index, long term, long bytes);
 
         /** Called when the first entry of a leader's term is applied. */

@@ -153,7 +153,10 @@ public final class CommandExecution implements CommandExecutor {
         return ReleaseVersion.parse(version).map(ReleaseVersion::brief).orElse(version);
     }
 
-    /** Returns the revision after the last applied command. The store is ahead of {@link #revision} after it has installed a snapshot. */
+    /**
+     * Returns the revision after the last applied command. The store is ahead of {@link #revision} after it has
+     * installed a snapshot.
+     */
     private long revision() {
         revision = Math.max(revision, store.revision());
         return revision;

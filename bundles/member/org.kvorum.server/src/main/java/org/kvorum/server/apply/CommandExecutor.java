@@ -6,8 +6,8 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.command.Envelope;
 
 /**
- * Applies commands to the state. Each guard is an executor that wraps the next one, in this order: corrupt alarm, space alarm, permissions, quota, execution. Called on the
- * apply loop; deterministic.
+ * Applies commands to the state. Each guard is an executor that wraps the next one, in this order: corrupt alarm, space
+ * alarm, permissions, quota, execution. Called on the apply loop; deterministic.
  */
 @FunctionalInterface
 public interface CommandExecutor {

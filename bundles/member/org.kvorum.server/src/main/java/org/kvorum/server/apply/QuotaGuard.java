@@ -5,8 +5,8 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.command.Envelope;
 
 /**
- * Checks the quota. A committed command that exceeds it is applied nevertheless, because every member must apply it. But the answer is an error, and the space
- * alarm refuses the next writes.
+ * Checks the quota. A committed command that exceeds it is applied nevertheless, because every member must apply it.
+ * But the answer is an error, and the space alarm refuses the next writes.
  *
  * @param overflow raises the space alarm of this member; must not block
  */

@@ -6,8 +6,8 @@ import org.kvorum.command.Envelope;
 import org.kvorum.server.apply.CommandExecutor;
 
 /**
- * Refuses committed commands whose users do not have the necessary permissions. All members decide alike, because the users and roles are a part of the replicated
- * state.
+ * Refuses committed commands whose users do not have the necessary permissions. All members decide alike, because the
+ * users and roles are a part of the replicated state.
  */
 public record AuthGuard(Permissions permissions, CommandExecutor next) implements CommandExecutor {
     @Override

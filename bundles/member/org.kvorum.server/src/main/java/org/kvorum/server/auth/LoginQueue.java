@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logins that wait for the slow check of their password. Hosts take turns, and so do the user names of one host. So wrong passwords delay only the logins for the same
- * name from the same host. Thread-safe.
+ * The logins that wait for the slow check of their password. Hosts take turns, and so do the user names of one host. So
+ * wrong passwords delay only the logins for the same name from the same host. Thread-safe.
  */
 final class LoginQueue<T> {
     private final int waitingMax;
@@ -26,7 +26,10 @@ final class LoginQueue<T> {
         this.waitingMax = waitingMax;
     }
 
-    /** Adds a login. If too many wait, removes and returns the newest one of the host and name that have the most; otherwise {@code null}. */
+    /**
+     * Adds a login. If too many wait, removes and returns the newest one of the host and name that have the most;
+     * otherwise {@code null}.
+     */
     synchronized @Nullable T add(String host, String name, T login) {
         hosts.computeIfAbsent(host, absent -> new LinkedHashMap<>())
                 .computeIfAbsent(name, absent -> new ArrayDeque<>())

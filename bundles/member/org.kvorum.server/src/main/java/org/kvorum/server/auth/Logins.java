@@ -18,7 +18,8 @@ import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 
 /**
- * Logs users in. Hashing a password takes long, so it has a loop of its own, which starts with the first login. Thread-safe.
+ * Logs users in. Hashing a password takes long, so it has a loop of its own, which starts with the first login.
+ * Thread-safe.
  *
  * <pre>
  *   linearizable read ──► check the password ──► replicate the login ──► users and roles unchanged? ──► token

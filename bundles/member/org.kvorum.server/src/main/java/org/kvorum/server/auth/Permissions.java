@@ -18,7 +18,10 @@ import org.kvorum.command.Command;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.Touch;
 
-/** Compares requests with the rights of their callers. Every check returns the reason to refuse the caller, or {@code null}. Thread-safe. */
+/**
+ * Compares requests with the rights of their callers. Every check returns the reason to refuse the caller, or
+ * {@code null}. Thread-safe.
+ */
 public record Permissions(AuthStore auth, Lessor lessor) {
     /** Checks a request that arrives: its method, and its keys. */
     public @Nullable ErrorCode check(Request request, Caller caller) {
@@ -37,7 +40,10 @@ public record Permissions(AuthStore auth, Lessor lessor) {
         return refusal == null ? check(request.touches(), caller) : refusal;
     }
 
-    /** Checks a command when it is applied, with the user and the auth revision from the log entry. Every member, also an etcd, must decide alike. */
+    /**
+     * Checks a command when it is applied, with the user and the auth revision from the log entry. Every member, also
+     * an etcd, must decide alike.
+     */
     public @Nullable ErrorCode checkAtApply(Command command, Caller caller) {
         boolean login = command instanceof AuthCommand.Authenticate;
         return command instanceof AuthCommand && !login ? auth.checkRoot(caller) : check(command.touches(), caller);
@@ -98,7 +104,10 @@ public record Permissions(AuthStore auth, Lessor lessor) {
         return auth.checkUser(caller) != null;
     }
 
-    /** Identifies a user again, if users or roles have changed since. A token that has its own auth revision stays outdated. */
+    /**
+     * Identifies a user again, if users or roles have changed since. A token that has its own auth revision stays
+     * outdated.
+     */
     public Caller renewed(Caller caller) {
         long revision = auth.revision();
         if (caller.kind() != Caller.Kind.USER || revision <= caller.authRevision()) {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects members whose keys differ from those of the others, by comparing hashes at the same revision. The rules are etcd's, so that members of both kinds come
- * to the same result. Thread-safe.
+ * Detects members whose keys differ from those of the others, by comparing hashes at the same revision. The rules are
+ * etcd's, so that members of both kinds come to the same result. Thread-safe.
  */
 public final class CorruptionChecks {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
@@ -116,7 +116,9 @@ public final class CorruptionChecks {
         repeat(loop, interval, this::compare);
     }
 
-    /** Compares the hashes of the latest compactions after each interval, until the member stops. Zero disables this. */
+    /**
+     * Compares the hashes of the latest compactions after each interval, until the member stops. Zero disables this.
+     */
     public void compareCompactionsRegularly(EventLoop loop, Duration interval) {
         repeat(loop, interval, () -> compareCompactions(newCompactions(), 0));
     }
@@ -206,7 +208,9 @@ public final class CorruptionChecks {
                         : compareCompactions(newestFirst, index + 1));
     }
 
-    /** Returns whether the comparison had a result. The majority is right; the members with other hashes are corrupt. */
+    /**
+     * Returns whether the comparison had a result. The majority is right; the members with other hashes are corrupt.
+     */
     private boolean judgeCompaction(KvHash.Value local, List<Answer> answers) {
         var members = new TreeMap<Integer, List<Long>>(Map.of(local.hash(), new ArrayList<>(List.of(own.id()))));
         int compared = 0;

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and ends downgrades of the cluster. During a downgrade, each member can be replaced by one of the target version. After the last one, the leader ends
- * the downgrade. Thread-safe.
+ * Starts and ends downgrades of the cluster. During a downgrade, each member can be replaced by one of the target
+ * version. After the last one, the leader ends the downgrade. Thread-safe.
  */
 public final class Downgrades {
     private static final Logger LOG = LoggerFactory.getLogger(Downgrades.class);
@@ -99,8 +99,8 @@ public final class Downgrades {
     }
 
     /**
-     * Checks at each interval whether all members run the target version; if so, the leader ends the downgrade. Stops when {@code over} returns true. An
-     * interval of zero disables the checks.
+     * Checks at each interval whether all members run the target version; if so, the leader ends the downgrade. Stops
+     * when {@code over} returns true. An interval of zero disables the checks.
      */
     public void endWhenReached(
             EventLoop loop, Duration interval, BooleanSupplier leading, MemberVersions versions, BooleanSupplier over) {

@@ -20,8 +20,8 @@ public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 
     /**
-     * For this long after its start, a member may campaign before the election timeout. It checks at each {@link #HASTE_INTERVAL} whether enough members are
-     * connected.
+     * For this long after its start, a member may campaign before the election timeout. It checks at each
+     * {@link #HASTE_INTERVAL} whether enough members are connected.
      */
     private static final Duration HASTE = Duration.ofSeconds(5);
 
@@ -68,7 +68,10 @@ public final class Joining {
         this.ticker = ticker;
     }
 
-    /** Campaigns as soon as enough members are connected, instead of after an election timeout. A single voter does not need this. */
+    /**
+     * Campaigns as soon as enough members are connected, instead of after an election timeout. A single voter does not
+     * need this.
+     */
     public void hastenElection() {
         if (options.config().get(Setting.INITIAL_ELECTION_TICK_ADVANCE)) {
             hastenElection(ticker.nanos() + HASTE.toNanos());
@@ -87,8 +90,8 @@ public final class Joining {
     }
 
     /**
-     * Publishes the name and the client URLs of this member to the cluster, with retries. Completes when that is done, or after five seconds, so that operators and
-     * their probes reach a member that cannot join.
+     * Publishes the name and the client URLs of this member to the cluster, with retries. Completes when that is done,
+     * or after five seconds, so that operators and their probes reach a member that cannot join.
      */
     public CompletableFuture<Void> publish() {
         tryToPublish();

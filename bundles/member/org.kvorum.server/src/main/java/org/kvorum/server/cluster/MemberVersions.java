@@ -35,7 +35,10 @@ public final class MemberVersions {
         this.client = client;
     }
 
-    /** Completes with the version of each member, in the order of the membership; empty for a member without a valid answer. */
+    /**
+     * Completes with the version of each member, in the order of the membership; empty for a member without a valid
+     * answer.
+     */
     CompletableFuture<List<Optional<ReleaseVersion>>> ask() {
         var answers = new ArrayList<CompletableFuture<Optional<ReleaseVersion>>>();
         for (var member : membership.members()) {

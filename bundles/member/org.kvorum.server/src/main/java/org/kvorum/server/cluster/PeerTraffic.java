@@ -50,8 +50,9 @@ public final class PeerTraffic implements PeerHandler {
     }
 
     /**
-     * An entry that cannot be decoded would stop every member, again at each start. etcd 3.6 forwards some of them from its clients. A readable entry is not
-     * encoded anew, because it may contain fields of a later version. The consensus checks changes of the membership.
+     * An entry that cannot be decoded would stop every member, again at each start. etcd 3.6 forwards some of them from
+     * its clients. A readable entry is not encoded anew, because it may contain fields of a later version. The
+     * consensus checks changes of the membership.
      */
     static boolean isReadable(Entry entry, long from) {
         if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {

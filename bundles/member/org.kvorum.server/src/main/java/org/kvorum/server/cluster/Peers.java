@@ -55,7 +55,8 @@ public final class Peers {
     /**
      * Answers other members, and connects to all.
      *
-     * @param remotes the members of an existing cluster that this member joins; its own membership does not contain them yet
+     * @param remotes the members of an existing cluster that this member joins; its own membership does not contain
+     *     them yet
      * @throws StartException if the data directory cannot be used
      */
     public void connect(List<MemberInfo> remotes) {
@@ -169,7 +170,10 @@ public final class Peers {
         return voters().count() / 2 <= connectedVoters();
     }
 
-    /** Returns the time since when this member is connected to its leader, or, if it is the leader, to a quorum; {@link Long#MAX_VALUE} if it is not. */
+    /**
+     * Returns the time since when this member is connected to its leader, or, if it is the leader, to a quorum;
+     * {@link Long#MAX_VALUE} if it is not.
+     */
     public long connectedSince() {
         long leading = leader.getAsLong();
         if (leading != memberId) {

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Promotes learners to voters after they have caught up. Only the leader knows their progress: other members forward the request to it, and retry until the
- * request times out. Thread-safe.
+ * Promotes learners to voters after they have caught up. Only the leader knows their progress: other members forward
+ * the request to it, and retry until the request times out. Thread-safe.
  */
 public final class Promotion {
     private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses changes of the membership that could leave the cluster without a quorum ({@code --strict-reconfig-check}). Counts the members that have started, and
- * those that have been connected to this one for a while. Thread-safe.
+ * Refuses changes of the membership that could leave the cluster without a quorum ({@code --strict-reconfig-check}).
+ * Counts the members that have started, and those that have been connected to this one for a while. Thread-safe.
  */
 public final class QuorumGuard {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumGuard.class);

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the membership: checks the guard, proposes the change, and completes when it is applied here. The consensus accepts one change at a time; others are
- * retried until their requests time out. Thread-safe.
+ * Changes the membership: checks the guard, proposes the change, and completes when it is applied here. The consensus
+ * accepts one change at a time; others are retried until their requests time out. Thread-safe.
  */
 public final class Reconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);

@@ -42,7 +42,8 @@ final class FoundersSearch implements ServiceTrackerCustomizer<Discovery, Discov
     private record Question(ServiceReference<Discovery> mode, CompletableFuture<DiscoveredCluster> answer) {}
 
     /**
-     * Creates a search, which {@link #begin} starts. The consumers are called without holding a lock. A call may still arrive shortly after {@link #close}.
+     * Creates a search, which {@link #begin} starts. The consumers are called without holding a lock. A call may still
+     * arrive shortly after {@link #close}.
      *
      * @param request the discovery request
      * @param found called once with this search and the settings that contain the discovered founders

@@ -12,7 +12,10 @@ import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.api.watch.WatchOptions;
 
-/** Opens watch hubs whose bundle can be replaced while the member runs. The streams of the old hub then end, and new streams use the new hub. Thread-safe. */
+/**
+ * Opens watch hubs whose bundle can be replaced while the member runs. The streams of the old hub then end, and new
+ * streams use the new hub. Thread-safe.
+ */
 final class HubRelay implements WatchHubFactory {
     private final Set<RelayedHub> hubs = ConcurrentHashMap.newKeySet();
     private @Nullable WatchHubFactory factory;

@@ -33,8 +33,8 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * Runs one member in the OSGi framework. Starts it when its storage engine is available, and for the first start also its discovery mode. Registers it as a
- * service when it is ready.
+ * Runs one member in the OSGi framework. Starts it when its storage engine is available, and for the first start also
+ * its discovery mode. Registers it as a service when it is ready.
  */
 final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<StorageEngine, StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
@@ -53,7 +53,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private final MetricsTracker registries;
     private final EventLoop watchdog;
 
-    /** Held while the member stops, so that a concurrent second call also returns only after the stop. Always acquired before {@link #lock}. */
+    /**
+     * Held while the member stops, so that a concurrent second call also returns only after the stop. Always acquired
+     * before {@link #lock}.
+     */
     private final Object stopping = new Object();
 
     private final Object lock = new Object();
@@ -67,7 +70,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private volatile boolean removed;
 
-    /** Whether {@link #close} was called. If not, a removed engine is the reason why the member stops, and is logged. */
+    /**
+     * Whether {@link #close} was called. If not, a removed engine is the reason why the member stops, and is logged.
+     */
     private volatile boolean closing;
 
     /** Whether the data directory cannot be read. This is reported once, not for each engine. */
@@ -194,7 +199,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         }
     }
 
-    /** Starts the member with the discovered founders. Ignores the answer of a search that is no longer the current one. */
+    /**
+     * Starts the member with the discovered founders. Ignores the answer of a search that is no longer the current one.
+     */
     private void found(FoundersSearch asked, Parts complete, MemberSettings founders) {
         synchronized (lock) {
             if (asked.equals(search) && started == null) {

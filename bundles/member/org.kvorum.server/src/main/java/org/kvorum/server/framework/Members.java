@@ -30,7 +30,8 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /**
- * Runs a member for each {@link MemberDefinition} service. Watches and metrics can be replaced while members run. If any other part disappears, the members stop.
+ * Runs a member for each {@link MemberDefinition} service. Watches and metrics can be replaced while members run. If
+ * any other part disappears, the members stop.
  */
 @Component(
         service = {},

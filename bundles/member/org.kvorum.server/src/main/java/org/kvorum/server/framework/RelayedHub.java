@@ -20,7 +20,10 @@ import org.kvorum.api.watch.WatchStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The watch hub of a member. Passes calls to the current hub, which can be replaced. Without a current hub, new streams end at once. Thread-safe. */
+/**
+ * The watch hub of a member. Passes calls to the current hub, which can be replaced. Without a current hub, new streams
+ * end at once. Thread-safe.
+ */
 final class RelayedHub implements WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedHub.class);
     private static final long QUIET_MILLIS_MAX = 5_000;
@@ -64,7 +67,10 @@ final class RelayedHub implements WatchHub {
         }
     }
 
-    /** Waits until the loop has run the tasks of the closed hub, so that its bundle can be unloaded. Must not be called on the loop. */
+    /**
+     * Waits until the loop has run the tasks of the closed hub, so that its bundle can be unloaded. Must not be called
+     * on the loop.
+     */
     void awaitQuiet() {
         var behind = new CompletableFuture<Void>();
         loop.execute(() -> behind.complete(null));

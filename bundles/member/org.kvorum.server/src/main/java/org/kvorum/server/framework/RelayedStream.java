@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch stream between two bundles, the hub's and the receiver's, that can both disappear while it is used. Calls have no effect after the hub is gone. The
- * hub is released only between calls, because the code that runs would be unloaded. If the receiver throws, only its own stream ends, and the loop continues
- * for the others. Thread-safe.
+ * A watch stream between two bundles, the hub's and the receiver's, that can both disappear while it is used. Calls
+ * have no effect after the hub is gone. The hub is released only between calls, because the code that runs would be
+ * unloaded. If the receiver throws, only its own stream ends, and the loop continues for the others. Thread-safe.
  */
 final class RelayedStream implements WatchStream, WatchSink {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedStream.class);

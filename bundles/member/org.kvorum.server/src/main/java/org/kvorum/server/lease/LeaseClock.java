@@ -5,11 +5,15 @@ import java.time.Duration;
 import org.kvorum.api.env.Ticker;
 
 /**
- * The time of leases. It stops while the leader cannot work, because clients cannot rely on renewals then: a stalled thread, a hanging disk or a paused process
- * costs no lease. It never runs faster than the real clock, so a lease lives at least as long as it was promised. Thread-safe.
+ * The time of leases. It stops while the leader cannot work, because clients cannot rely on renewals then: a stalled
+ * thread, a hanging disk or a paused process costs no lease. It never runs faster than the real clock, so a lease lives
+ * at least as long as it was promised. Thread-safe.
  */
 public final class LeaseClock implements Ticker {
-    /** How far the clock runs after the last proof of work. A client that renews in time has more than this left, even with the shortest lease. */
+    /**
+     * How far the clock runs after the last proof of work. A client that renews in time has more than this left, even
+     * with the shortest lease.
+     */
     static final Duration SLACK = Duration.ofMillis(750);
 
     private final Ticker real;
@@ -31,7 +35,10 @@ public final class LeaseClock implements Ticker {
         return now - limitNanos < 0 ? now : limitNanos;
     }
 
-    /** Lets the clock run on, because the member was able to work at the given time of this clock. Times must not decrease. */
+    /**
+     * Lets the clock run on, because the member was able to work at the given time of this clock. Times must not
+     * decrease.
+     */
     synchronized void worked(long nanos) {
         // Count the time that was lost until now, before the limit moves.
         var unused = nanos();

@@ -15,7 +15,10 @@ import org.kvorum.command.LeaseCheckpoint;
 import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 
-/** Revokes expired leases through the log, renews leases, and keeps the {@link LeaseClock} running. Runs on a loop. Only the lessor of the leader reports expired leases. */
+/**
+ * Revokes expired leases through the log, renews leases, and keeps the {@link LeaseClock} running. Runs on a loop. Only
+ * the lessor of the leader reports expired leases.
+ */
 public final class LeaseExpiry {
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration RENEWAL_RETRY = Duration.ofMillis(50);
@@ -39,8 +42,8 @@ public final class LeaseExpiry {
         long term();
 
         /**
-         * Proposes a command if this member is still the leader of the term, and does not wait for it. A revoke must never be forwarded to a later leader,
-         * which may have renewed the lease.
+         * Proposes a command if this member is still the leader of the term, and does not wait for it. A revoke must
+         * never be forwarded to a later leader, which may have renewed the lease.
          */
         void propose(long term, Command command);
 
@@ -93,7 +96,10 @@ public final class LeaseExpiry {
         loop.schedule(INTERVAL, this::run);
     }
 
-    /** A linearizable read proves that this member can work: it needs the loop of the consensus, a majority, and the applier. */
+    /**
+     * A linearizable read proves that this member can work: it needs the loop of the consensus, a majority, and the
+     * applier.
+     */
     private void advanceClock() {
         if (proving) {
             return;

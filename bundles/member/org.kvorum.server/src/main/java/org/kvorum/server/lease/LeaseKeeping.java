@@ -21,8 +21,8 @@ import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
 
 /**
- * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it answers or the request times out.
- * Thread-safe.
+ * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it
+ * answers or the request times out. Thread-safe.
  */
 public final class LeaseKeeping {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);

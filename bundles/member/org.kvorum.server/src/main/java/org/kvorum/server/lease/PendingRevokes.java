@@ -9,7 +9,10 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 
-/** Looks for revokes of leases among the entries that are committed but not applied. Belongs to the loop of the consensus. */
+/**
+ * Looks for revokes of leases among the entries that are committed but not applied. Belongs to the loop of the
+ * consensus.
+ */
 public final class PendingRevokes {
     /** The most bytes of entries that one call reads, so that it does not hold up the loop. */
     private static final long STEP_BYTES_MAX = 16L << 20;

@@ -30,8 +30,8 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 
 /**
- * Runs Raft on its own loop. The input is proposals, ticks, messages and acknowledgements; the output goes to the log writer, the
- * applier, the transport and the readers. These work in parallel. The following rules keep that safe:
+ * Runs Raft on its own loop. The input is proposals, ticks, messages and acknowledgements; the output goes to the log
+ * writer, the applier, the transport and the readers. These work in parallel. The following rules keep that safe:
  *
  * <ol>
  *   <li>an entry is applied only after {@link Ready#committedEntries()} has returned it, so a quorum has it on disk;
@@ -53,7 +53,10 @@ public final class ConsensusLoop {
         /** Applies entries; {@link ConsensusLoop#applied} follows. */
         void apply(List<Entry> committed);
 
-        /** Replaces the state with the leader's snapshot, in order with the entries; {@link ConsensusLoop#applied} follows. */
+        /**
+         * Replaces the state with the leader's snapshot, in order with the entries; {@link ConsensusLoop#applied}
+         * follows.
+         */
         void install(Snapshot snapshot);
 
         /** Sends messages to other members. */
@@ -73,15 +76,19 @@ public final class ConsensusLoop {
      * @param leader the leader, 0 for none
      * @param role the role of this member
      * @param commit the commit index
-     * @param decidesAlone whether this member is the only voter and has committed an entry as the leader of the term. {@code commit} is then the index for a
-     * linearizable read, without a ReadIndex round: see docs/internals/decisions/0001
+     * @param decidesAlone whether this member is the only voter and has committed an entry as the leader of the term.
+     *     {@code commit} is then the index for a linearizable read, without a ReadIndex round: see
+     *     docs/internals/decisions/0001
      */
     public record View(long term, long leader, RaftRole role, long commit, boolean decidesAlone) {}
 
     /** The most bytes of entries that {@link #entries} returns. */
     private static final long SHOWN_BYTES_MAX = 8L << 20;
 
-    /** The most messages that may wait for the loop. Further ones are refused, and their sender learns that they are lost. */
+    /**
+     * The most messages that may wait for the loop. Further ones are refused, and their sender learns that they are
+     * lost.
+     */
     private static final int INBOX_MAX = 4096;
 
     /** The most bytes of entries that are kept for slow followers, in addition to the usual ones. */
@@ -91,7 +98,8 @@ public final class ConsensusLoop {
     private static final int LONE_ENTRIES_MAX = 1000;
 
     /**
-     * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the proposals that it has held back, because the leader can still take them.
+     * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the
+     * proposals that it has held back, because the leader can still take them.
      */
     private static final int WRITE_TICKS_MAX = 10;
 
@@ -118,7 +126,10 @@ public final class ConsensusLoop {
 
     private volatile View view;
 
-    /** The last index that the applier has reported. Raft learns it before the next input, or at once if it {@link #awaitsApplied}. */
+    /**
+     * The last index that the applier has reported. Raft learns it before the next input, or at once if it
+     * {@link #awaitsApplied}.
+     */
     private volatile long appliedIndex;
 
     private volatile boolean awaitsApplied = true;
@@ -126,7 +137,10 @@ public final class ConsensusLoop {
     /** The last applied index that Raft knows. */
     private long notedIndex;
 
-    /** The number of applied changes of the membership that Raft does not know yet. It must learn them before their index. */
+    /**
+     * The number of applied changes of the membership that Raft does not know yet. It must learn them before their
+     * index.
+     */
     private final AtomicInteger unknownConfChanges = new AtomicInteger();
 
     private boolean stopped;
@@ -170,7 +184,10 @@ public final class ConsensusLoop {
         loop.schedule(tickInterval, this::tick);
     }
 
-    /** Campaigns if there is no leader and this member is the only voter. Has no effect while committed changes of the membership wait to be applied. */
+    /**
+     * Campaigns if there is no leader and this member is the only voter. Has no effect while committed changes of the
+     * membership wait to be applied.
+     */
     private void campaignIfAlone() {
         if (raft.softState().leader() == 0 && raft.isSoleVoter()) {
             raft.campaign();
@@ -228,10 +245,12 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Returns whether this member writes entries to disk. New proposals then wait without waking the loop, and go out together when the write is done. The wait
-     * costs little time: this disk, and those of the followers, are busy with the same entries.
+     * Returns whether this member writes entries to disk. New proposals then wait without waking the loop, and go out
+     * together when the write is done. The wait costs little time: this disk, and those of the followers, are busy with
+     * the same entries.
      *
-     * <p>If the disk is stuck, only a leader that can hand over its leadership keeps waiting. Others pass the proposals to Raft, which limits their size.
+     * <p>If the disk is stuck, only a leader that can hand over its leadership keeps waiting. Others pass the proposals
+     * to Raft, which limits their size.
      */
     private boolean isLogBusy() {
         return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));
@@ -241,14 +260,16 @@ public final class ConsensusLoop {
         return WRITE_TICKS_MAX <= writeTicks;
     }
 
-    /** Returns whether no member can write. Linearizable reads then wait, too, as in etcd, so that health checks fail. */
+    /**
+     * Returns whether no member can write. Linearizable reads then wait, too, as in etcd, so that health checks fail.
+     */
     private boolean isClusterStuck() {
         return isDiskStuck() && raft.isSoleVoter();
     }
 
     /**
-     * Proposes an entry only if this member is the leader of the term; any thread. The entry is never forwarded to a later leader, nor proposed in a later
-     * term, because the reason for it may no longer hold.
+     * Proposes an entry only if this member is the leader of the term; any thread. The entry is never forwarded to a
+     * later leader, nor proposed in a later term, because the reason for it may no longer hold.
      */
     public void proposeAsLeader(long term, Bytes data) {
         execute(() -> {
@@ -270,7 +291,9 @@ public final class ConsensusLoop {
         return status;
     }
 
-    /** Returns entries of the log in memory, starting at an index, or at the first entry if that is later; any thread. */
+    /**
+     * Returns entries of the log in memory, starting at an index, or at the first entry if that is later; any thread.
+     */
     public CompletableFuture<List<Entry>> entries(long fromIndex, int countMax) {
         var entries = new CompletableFuture<List<Entry>>();
         loop.execute(() -> {
@@ -314,8 +337,9 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Reports that the process of a member seems to be dead. If it is the leader, this member forgets it. The voter with the lowest id then campaigns at once, and
-     * each next one a heartbeat later, which avoids a split vote. Any thread.
+     * Reports that the process of a member seems to be dead. If it is the leader, this member forgets it. The voter
+     * with the lowest id then campaigns at once, and each next one a heartbeat later, which avoids a split vote. Any
+     * thread.
      */
     public void suspect(long suspect) {
         execute(() -> {
@@ -347,7 +371,10 @@ public final class ConsensusLoop {
         }
     }
 
-    /** Requests the index for a linearizable read; any thread. Without a leader there is no answer, so callers must retry. */
+    /**
+     * Requests the index for a linearizable read; any thread. Without a leader there is no answer, so callers must
+     * retry.
+     */
     public void readIndex(Bytes context) {
         execute(() -> {
             if (!isClusterStuck()) {
@@ -398,7 +425,10 @@ public final class ConsensusLoop {
         }
     }
 
-    /** Reports the applied index to Raft, unless a change of the membership must come first; returns whether it is a new one. */
+    /**
+     * Reports the applied index to Raft, unless a change of the membership must come first; returns whether it is a new
+     * one.
+     */
     private boolean noteApplied() {
         // Read the index first: a change of the membership is counted before its index is set.
         long index = appliedIndex;
@@ -417,8 +447,9 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest part of what survives a collection of
-     * the heap. They stay on disk until the next snapshot. A member that is added later receives the database instead.
+     * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest
+     * part of what survives a collection of the heap. They stay on disk until the next snapshot. A member that is added
+     * later receives the database instead.
      */
     private void dropIfAlone(long index) {
         if (index - log.firstIndex() < LONE_ENTRIES_MAX || !raft.isSoleVoter()) {
@@ -431,7 +462,10 @@ public final class ConsensusLoop {
         }
     }
 
-    /** Reports an applied change of the membership, empty if it was refused, and passes the resulting configuration to the consumer. */
+    /**
+     * Reports an applied change of the membership, empty if it was refused, and passes the resulting configuration to
+     * the consumer.
+     */
     public void confChangeApplied(Optional<ConfChange> change, Consumer<ConfState> done) {
         long before = appliedIndex;
         unknownConfChanges.incrementAndGet();
@@ -445,7 +479,10 @@ public final class ConsensusLoop {
         });
     }
 
-    /** Records a snapshot in the log in memory, and removes entries up to the compact index, except those that slow followers need. */
+    /**
+     * Records a snapshot in the log in memory, and removes entries up to the compact index, except those that slow
+     * followers need.
+     */
     public void snapshotTaken(Snapshot snapshot, long compactIndex) {
         loop.execute(() -> {
             recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
@@ -461,8 +498,8 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Lowers the compact index, within a limit, to keep entries that a follower is receiving but has not acknowledged. Without them, a follower that is only
-     * slightly behind would need a snapshot, which costs all members much more.
+     * Lowers the compact index, within a limit, to keep entries that a follower is receiving but has not acknowledged.
+     * Without them, a follower that is only slightly behind would need a snapshot, which costs all members much more.
      */
     private long sparingFollowers(long compactIndex) {
         long spared = compactIndex;
@@ -549,7 +586,10 @@ public final class ConsensusLoop {
         }
     }
 
-    /** Shows the state to other threads. Runs before any output of Raft is passed on, so nobody learns of a commit that the view lacks. */
+    /**
+     * Shows the state to other threads. Runs before any output of Raft is passed on, so nobody learns of a commit that
+     * the view lacks.
+     */
     private void publish() {
         HardState hard = raft.hardState();
         SoftState soft = raft.softState();

@@ -8,7 +8,10 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 
-/** Records when the leader changed, so that requests can wait through an election, and get the right error if they time out. Changed on the raft loop, read on any thread. */
+/**
+ * Records when the leader changed, so that requests can wait through an election, and get the right error if they time
+ * out. Changed on the raft loop, read on any thread.
+ */
 public final class Leadership {
     private final EventLoop loop;
     private final Ticker ticker;
@@ -28,8 +31,8 @@ public final class Leadership {
     /**
      * Creates a history without a leader.
      *
-     * @param connectedSince returns the time since when this member is connected to its leader, or, if it is the leader, to a quorum; {@link Long#MAX_VALUE} if
-     * it is not
+     * @param connectedSince returns the time since when this member is connected to its leader, or, if it is the
+     *     leader, to a quorum; {@link Long#MAX_VALUE} if it is not
      */
     public Leadership(EventLoop loop, Ticker ticker, Duration electionTimeout, LongSupplier connectedSince) {
         this.loop = loop;

@@ -19,7 +19,10 @@ import org.kvorum.raft.HardState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 
-/** Writes the log on its own loop. Everything that arrives during one fdatasync is written and synced together afterwards. */
+/**
+ * Writes the log on its own loop. Everything that arrives during one fdatasync is written and synced together
+ * afterwards.
+ */
 public final class LogWriter {
     private static final Duration RECLAIM_PAUSE = Duration.ofMillis(50);
 
@@ -60,7 +63,10 @@ public final class LogWriter {
         this.slowDisk = slowDisk;
     }
 
-    /** Enqueues a Ready; any thread, but in order. One that {@link Ready#canWait} is written with the next one, or by {@link #flush}. */
+    /**
+     * Enqueues a Ready; any thread, but in order. One that {@link Ready#canWait} is written with the next one, or by
+     * {@link #flush}.
+     */
     public void write(Ready ready) {
         incoming.add(ready);
         if (!ready.canWait()) {
@@ -92,7 +98,10 @@ public final class LogWriter {
         }
     }
 
-    /** Enqueues a snapshot of this member: saves its record, and deletes log segments that are no longer needed. Runs {@code done} afterwards. */
+    /**
+     * Enqueues a snapshot of this member: saves its record, and deletes log segments that are no longer needed. Runs
+     * {@code done} afterwards.
+     */
     public void saveSnapshot(Snapshot snapshot, long releaseIndex, Runnable done) {
         loop.execute(() -> {
             // The log must contain the commit index before the snapshot: etcd ignores snapshots after the commit index.
@@ -119,7 +128,10 @@ public final class LogWriter {
         background.execute(this::reclaim);
     }
 
-    /** Frees space in steps until none is left. Each purge adds such a series, so more steps follow if the log grows faster than one series frees it. */
+    /**
+     * Frees space in steps until none is left. Each purge adds such a series, so more steps follow if the log grows
+     * faster than one series frees it.
+     */
     private void reclaim() {
         try {
             if (wal.reclaim()) {

@@ -15,8 +15,9 @@ import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftRole;
 
 /**
- * Collects the proposals of this member and those that other members have forwarded, and passes them to Raft in batches. So a busy cluster writes and sends a
- * few large pieces instead of many small ones. Without a leader, proposals wait for the next one, up to a limit.
+ * Collects the proposals of this member and those that other members have forwarded, and passes them to Raft in
+ * batches. So a busy cluster writes and sends a few large pieces instead of many small ones. Without a leader,
+ * proposals wait for the next one, up to a limit.
  *
  * <p>All methods except {@link #add(ConsensusLoop.Proposal)} must be called on the loop of the consensus.
  */
@@ -42,7 +43,9 @@ final class ProposalIntake {
     /** Proposals that came while there was no leader to take them, oldest first. */
     private final ArrayDeque<ConsensusLoop.Proposal> stranded = new ArrayDeque<>();
 
-    /** Proposals that others sent to this member while it led. If it leads no more, it forwards them to the next leader. */
+    /**
+     * Proposals that others sent to this member while it led. If it leads no more, it forwards them to the next leader.
+     */
     private final ArrayDeque<Message.Propose> strandedForOthers = new ArrayDeque<>();
 
     /** Forwarded changes of the membership that arrived before this leader has applied the previous change. */
@@ -55,7 +58,10 @@ final class ProposalIntake {
         this.raft = raft;
     }
 
-    /** Adds a proposal of this member; any thread. Returns whether the caller must schedule {@link #give}: only the first call after each run returns true. */
+    /**
+     * Adds a proposal of this member; any thread. Returns whether the caller must schedule {@link #give}: only the
+     * first call after each run returns true.
+     */
     boolean add(ConsensusLoop.Proposal proposal) {
         incoming.add(proposal);
         return !due.get() && due.compareAndSet(false, true);

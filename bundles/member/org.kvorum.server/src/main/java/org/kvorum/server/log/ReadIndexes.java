@@ -24,10 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then wait until its index is applied. If there
- * is no answer, the request is repeated; an answer to any of the requests completes the round.
+ * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then
+ * wait until its index is applied. If there is no answer, the request is repeated; an answer to any of the requests
+ * completes the round.
  *
- * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the consensus.
+ * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the
+ * consensus.
  */
 public final class ReadIndexes {
     private static final Logger LOG = LoggerFactory.getLogger(ReadIndexes.class);
@@ -78,7 +80,8 @@ public final class ReadIndexes {
      *
      * @param ask sends a ReadIndex request with the context
      * @param appliedIndex returns the applied index
-     * @param revokesAppliedUpTo returns an index up to which all entries that revoke a lease are applied; called on the loop
+     * @param revokesAppliedUpTo returns an index up to which all entries that revoke a lease are applied; called on the
+     *     loop
      */
     public ReadIndexes(
             EventLoop loop,
@@ -152,7 +155,10 @@ public final class ReadIndexes {
         ask.accept(context);
     }
 
-    /** All rounds share one timer. A timer for each would wake the loop as often again, and keep the answered reads in memory. */
+    /**
+     * All rounds share one timer. A timer for each would wake the loop as often again, and keep the answered reads in
+     * memory.
+     */
     private void retryAfter(Duration delay) {
         if (!retryScheduled) {
             retryScheduled = true;

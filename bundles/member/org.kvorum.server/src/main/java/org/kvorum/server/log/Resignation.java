@@ -10,7 +10,10 @@ import org.kvorum.raft.RaftRole;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The first step of an orderly stop: declines the leadership for good, and waits until another member has it. Thread-safe. */
+/**
+ * The first step of an orderly stop: declines the leadership for good, and waits until another member has it.
+ * Thread-safe.
+ */
 public final class Resignation {
     private static final Logger LOG = LoggerFactory.getLogger(Resignation.class);
     private static final Duration INTERVAL = Duration.ofMillis(5);
@@ -71,7 +74,10 @@ public final class Resignation {
         }
     }
 
-    /** Waits for another leader. After this member has stepped down, its vote may still be needed, but for one election only. */
+    /**
+     * Waits for another leader. After this member has stepped down, its vote may still be needed, but for one election
+     * only.
+     */
     private void await(long deadlineNanos, long ledNanos) {
         var view = consensus.view();
         long now = ticker.nanos();

@@ -12,7 +12,10 @@ import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 import org.kvorum.raft.Message;
 import org.slf4j.Logger;
 
-/** Logs warnings about slow syncs of the log and late heartbeats, which are signs of a slow disk or an overloaded machine. */
+/**
+ * Logs warnings about slow syncs of the log and late heartbeats, which are signs of a slow disk or an overloaded
+ * machine.
+ */
 public final class SlowDisk {
     private static final Duration SYNC_MAX = Duration.ofSeconds(1);
 

@@ -4,7 +4,10 @@ package org.kvorum.server.settings;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 
-/** Limits how much of the heap the data of all members of the process may use. Above the limit, clients get an error, so that no member runs out of memory. */
+/**
+ * Limits how much of the heap the data of all members of the process may use. Above the limit, clients get an error, so
+ * that no member runs out of memory.
+ */
 public record HeapUse(MemoryBudget memory) {
     /** Returns whether there is room for more data. */
     public boolean hasRoom() {
@@ -19,7 +22,10 @@ public record HeapUse(MemoryBudget memory) {
         return memory.bytes(Share.DATA);
     }
 
-    /** Returns the largest key index with which a member can start. It is more than the member accepts from clients, because its heap may have been larger before. */
+    /**
+     * Returns the largest key index with which a member can start. It is more than the member accepts from clients,
+     * because its heap may have been larger before.
+     */
     static long indexBytesMax(MemoryBudget memory) {
         return memory.heapBytes() - 2 * memory.bytes(Share.RESERVE);
     }

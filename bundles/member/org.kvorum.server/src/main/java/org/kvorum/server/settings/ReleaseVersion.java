@@ -10,7 +10,10 @@ public record ReleaseVersion(int major, int minor) implements Comparable<Release
     /** The version of a cluster until all of its members have reported theirs. */
     public static final ReleaseVersion LOWEST = new ReleaseVersion(3, 0);
 
-    /** The lowest version of other members that can apply everything this member proposes. Older ones stop at unknown entries. */
+    /**
+     * The lowest version of other members that can apply everything this member proposes. Older ones stop at unknown
+     * entries.
+     */
     public static final ReleaseVersion SUPPORTED_LOWEST = new ReleaseVersion(3, 5);
 
     /** The lowest version of the database format that members report. */

@@ -17,12 +17,21 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
 
-/** The typed settings of a member, with defaults for zero and empty values. Some may change while the member runs, so read them at each use. Thread-safe. */
+/**
+ * The typed settings of a member, with defaults for zero and empty values. Some may change while the member runs, so
+ * read them at each use. Thread-safe.
+ */
 public final class ServerSettings {
-    /** The largest possible request. Every storage engine must support values of this size; other members accept messages twice as large. */
+    /**
+     * The largest possible request. Every storage engine must support values of this size; other members accept
+     * messages twice as large.
+     */
     private static final long REQUEST_BYTES_MAX = 256L << 20;
 
-    /** The heap must have room for this many copies of a request, because the log, the buffers and the engines hold copies at the same time. */
+    /**
+     * The heap must have room for this many copies of a request, because the log, the buffers and the engines hold
+     * copies at the same time.
+     */
     private static final int REQUEST_COPIES = 12;
 
     /** etcd's default limit. Every member accepts requests of this size, even with a small heap. */
@@ -50,7 +59,10 @@ public final class ServerSettings {
     private volatile MemberSettings config;
     private volatile Parsed parsed;
 
-    /** The settings that are read for each request, so that their text is parsed only once. Several threads may do it at the same time, with the same result. */
+    /**
+     * The settings that are read for each request, so that their text is parsed only once. Several threads may do it at
+     * the same time, with the same result.
+     */
     private static final class Parsed {
         private final MemberSettings config;
         private @Nullable Long quotaBytes;
@@ -141,7 +153,10 @@ public final class ServerSettings {
                 fsync());
     }
 
-    /** Returns a number as an {@code int}. Some users set the largest {@code long} to have no limit, so larger values are reduced. */
+    /**
+     * Returns a number as an {@code int}. Some users set the largest {@code long} to have no limit, so larger values
+     * are reduced.
+     */
     private int count(Setting<Long> setting) {
         return (int) Math.min(config.get(setting), Integer.MAX_VALUE);
     }
@@ -187,7 +202,10 @@ public final class ServerSettings {
         return Duration.ofMillis(config.get(Setting.ELECTION_TIMEOUT));
     }
 
-    /** Returns how long a thread or a disk may not respond before the member counts as stalled: five election timeouts, and at least five seconds. */
+    /**
+     * Returns how long a thread or a disk may not respond before the member counts as stalled: five election timeouts,
+     * and at least five seconds.
+     */
     public Duration stallTimeout() {
         return Duration.ofMillis(5 * Math.max(electionTimeout().toMillis(), 1000));
     }
@@ -220,7 +238,10 @@ public final class ServerSettings {
         return config.get(Setting.SNAPSHOT_CATCHUP_ENTRIES);
     }
 
-    /** Returns the size of the largest request. This is less than the flag if this member could not apply such a request again at each start. */
+    /**
+     * Returns the size of the largest request. This is less than the flag if this member could not apply such a request
+     * again at each start.
+     */
     public int requestBytesMax(MemoryBudget memory) {
         return requestBytesMax(parsed.requestBytesMax(), memory.heapBytes());
     }

@@ -26,9 +26,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Snapshot files for in-memory engines. Each file contains all buckets of a store.
  *
- * <p>A file is a sequence of blocks. Each has a big-endian {@code int} length, a checksum, and the block itself: records of bucket, key and value. An empty block
- * ends the file; without it, the file is incomplete. The checksum is a CRC-32C of the log index and all blocks so far with their lengths, so zeros are no end,
- * and a block is only valid in its place.
+ * <p>A file is a sequence of blocks. Each has a big-endian {@code int} length, a checksum, and the block itself:
+ * records of bucket, key and value. An empty block ends the file; without it, the file is incomplete. The checksum is a
+ * CRC-32C of the log index and all blocks so far with their lengths, so zeros are no end, and a block is only valid in
+ * its place.
  */
 public final class BackendImage {
     private static final Logger LOG = LoggerFactory.getLogger(BackendImage.class);
@@ -36,7 +37,10 @@ public final class BackendImage {
     private static final int BLOCK_BYTES = 1 << 20;
     private static final int BLOCK_HEADER_BYTES = 2 * Integer.BYTES;
 
-    /** Syncs after this many bytes. Otherwise a sync of the log, on the same disk, could have to wait for the whole image. */
+    /**
+     * Syncs after this many bytes. Otherwise a sync of the log, on the same disk, could have to wait for the whole
+     * image.
+     */
     private static final int SYNC_BYTES = 8 << 20;
 
     private static final int RECORD = 1;
@@ -97,7 +101,8 @@ public final class BackendImage {
     }
 
     /**
-     * Deletes the images up to the log index, except the newest {@code keep} of them. Later images stay, because the log has no snapshot record for them yet.
+     * Deletes the images up to the log index, except the newest {@code keep} of them. Later images stay, because the
+     * log has no snapshot record for them yet.
      */
     public void purge(long upTo, int keep) throws IOException {
         List<String> images = disk.list(directory).stream()

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the file {@code member/kvorum/engine}, which names the storage engine that holds the data of a member. An engine switch takes effect when it
- * replaces this file. At later starts, the file overrides {@code --storage-engine}. All methods block.
+ * Reads and writes the file {@code member/kvorum/engine}, which names the storage engine that holds the data of a
+ * member. An engine switch takes effect when it replaces this file. At later starts, the file overrides
+ * {@code --storage-engine}. All methods block.
  */
 public final class EngineRecord {
     private static final Logger LOG = LoggerFactory.getLogger(EngineRecord.class);
@@ -49,7 +50,10 @@ public final class EngineRecord {
         this.directory = ownDirectory;
     }
 
-    /** The file may name either engine after a crash, because the directory could not be synced. So the member must stop and delete neither store. */
+    /**
+     * The file may name either engine after a crash, because the directory could not be synced. So the member must stop
+     * and delete neither store.
+     */
     static final class Uncertain extends IOException {
         @Serial
         private static final long serialVersionUID = 1;
@@ -60,7 +64,8 @@ public final class EngineRecord {
     }
 
     /**
-     * Returns the engine with which the member must be started: the one that holds its data, or the configured one if there is no data.
+     * Returns the engine with which the member must be started: the one that holds its data, or the configured one if
+     * there is no data.
      *
      * @throws StartException if the directory cannot be read
      */
@@ -113,7 +118,9 @@ public final class EngineRecord {
     }
 
     /**
-     * Returns whether the data directory is that of an etcd, which may open it again. This ends with the first engine switch. */
+     * Returns whether the data directory is that of an etcd, which may open it again. This ends with the first engine
+     * switch.
+     */
     public boolean isFoundedByEtcd() throws IOException {
         return disk.exists(path()) && words().length == 2 && words()[1].equals(FOUNDED_BY_ETCD);
     }
@@ -139,7 +146,10 @@ public final class EngineRecord {
         }
     }
 
-    /** Returns the engine that holds the data: the one in the file, or that of the only store in the directory. Empty if there is no data yet. */
+    /**
+     * Returns the engine that holds the data: the one in the file, or that of the only store in the directory. Empty if
+     * there is no data yet.
+     */
     public Optional<String> engineOfData() throws IOException {
         var recorded = read();
         if (recorded.isPresent()) {

@@ -16,17 +16,19 @@ import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 
 /**
- * The directories with the stores of one engine. A store that is filled from a received database gets a directory of its own, so
- * that a crash at any time leaves one complete store:
+ * The directories with the stores of one engine. A store that is filled from a received database gets a directory of
+ * its own, so that a crash at any time leaves one complete store:
  *
  * <pre>
  *   member/kvorum/xodus                     the first store of a member
  *   member/kvorum/xodus-000000000001e240    a store that was filled with the state at that log index
  * </pre>
  *
- * A filled store is complete when it has a consistent index, which is written last. All older stores can then be deleted.
+ * A filled store is complete when it has a consistent index, which is written last. All older stores can then be
+ * deleted.
  *
- * <p>The store of the engine {@code bbolt} is {@code member/snap/db}, where etcd expects its database. A filled store is moved there when it is complete.
+ * <p>The store of the engine {@code bbolt} is {@code member/snap/db}, where etcd expects its database. A filled store
+ * is moved there when it is complete.
  */
 public final class EngineStores {
     /** The name of the file in which an engine for the database of etcd keeps a store. */
@@ -104,7 +106,10 @@ public final class EngineStores {
         return new Named(isOfEtcd() ? open(databaseOfEtcd(parent).getParent()) : open(engine.name()), engine.name());
     }
 
-    /** Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that is refused. */
+    /**
+     * Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that
+     * is refused.
+     */
     private boolean isVacant(Path directory) throws IOException {
         return isOfEtcd()
                 ? !disk.exists(directory.resolve(DATABASE))
@@ -141,8 +146,9 @@ public final class EngineStores {
     }
 
     /**
-     * Returns the consistent index of the database in the place where etcd expects it; 0 if there is none. If a filled store has not been moved there yet, an etcd that was
-     * started meanwhile has worked on its own copy of the received database, which is then the newer one.
+     * Returns the consistent index of the database in the place where etcd expects it; 0 if there is none. If a filled
+     * store has not been moved there yet, an etcd that was started meanwhile has worked on its own copy of the received
+     * database, which is then the newer one.
      */
     private long indexInEtcdsPlace() throws IOException {
         var database = databaseOfEtcd(parent);
@@ -154,7 +160,10 @@ public final class EngineStores {
         }
     }
 
-    /** Completes the change to a store that was created for a log index: deletes the older ones. None of them may be open. */
+    /**
+     * Completes the change to a store that was created for a log index: deletes the older ones. None of them may be
+     * open.
+     */
     void settle() throws IOException {
         var filled = filledNewestFirst();
         if (!filled.isEmpty()) {

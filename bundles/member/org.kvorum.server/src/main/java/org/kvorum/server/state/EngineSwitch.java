@@ -141,19 +141,28 @@ public final class EngineSwitch {
                                 migration == null ? 0 : migration.fraction())));
     }
 
-    /** Aborts a running switch, because a snapshot of the leader will replace the state that is being copied. Apply loop only. */
+    /**
+     * Aborts a running switch, because a snapshot of the leader will replace the state that is being copied. Apply loop
+     * only.
+     */
     public void installBegins() {
         installing = true;
         abort("the leader has sent a snapshot, as this member is far behind; switch again when it has caught up");
     }
 
-    /** Called after the leader's snapshot is installed. {@code gone} completes when the replaced store is closed. Apply loop only. */
+    /**
+     * Called after the leader's snapshot is installed. {@code gone} completes when the replaced store is closed. Apply
+     * loop only.
+     */
     public void installed(CompletableFuture<Void> gone) {
         installing = false;
         replaced = CompletableFuture.allOf(replaced, gone);
     }
 
-    /** Aborts a running switch, completes pending answers, and refuses later switches. Call this after the apply loop has stopped. */
+    /**
+     * Aborts a running switch, completes pending answers, and refuses later switches. Call this after the apply loop
+     * has stopped.
+     */
     public void close() {
         Made lost;
         synchronized (handover) {
@@ -227,7 +236,9 @@ public final class EngineSwitch {
         });
     }
 
-    /** Closes the store if the apply loop has ended: it drops its tasks, so only this task or {@link #close} can do it. */
+    /**
+     * Closes the store if the apply loop has ended: it drops its tasks, so only this task or {@link #close} can do it.
+     */
     private void handOver(Run begun, EngineStores target, Store store) {
         synchronized (handover) {
             if (!closed) {
@@ -258,7 +269,10 @@ public final class EngineSwitch {
         then(migration.copied(), begun, target, () -> secure(begun, target, migration));
     }
 
-    /** Makes the target durable up to the last snapshot of the log before it is used, because the log has no older entries. */
+    /**
+     * Makes the target durable up to the last snapshot of the log before it is used, because the log has no older
+     * entries.
+     */
     private void secure(Run begun, EngineStores target, Backend.Migration migration) {
         var secured = begun.engine.durable() ? backend.commit() : snapshots.takeNow();
         then(secured, begun, target, () -> goOver(begun, target, migration));

@@ -16,7 +16,10 @@ import org.kvorum.bytes.Bytes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The database files that leaders have sent. Each file name contains the log index of the state in it. Also fills stores from them. All methods block. */
+/**
+ * The database files that leaders have sent. Each file name contains the log index of the state in it. Also fills
+ * stores from them. All methods block.
+ */
 public final class ReceivedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDatabases.class);
 
@@ -49,7 +52,9 @@ public final class ReceivedDatabases {
         return disk.exists(path(index));
     }
 
-    /** Fills a new store from the file for a log index. The data is on disk when this returns, if the engine is durable. */
+    /**
+     * Fills a new store from the file for a log index. The data is on disk when this returns, if the engine is durable.
+     */
     Store load(ConsistentIndex at) throws IOException {
         var path = path(at.index());
         if (!disk.exists(path)) {

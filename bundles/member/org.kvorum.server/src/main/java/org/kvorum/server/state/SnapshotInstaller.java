@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the state of the state machine with a received database.
  *
- * <p>The log already contains the snapshot record. A new store is filled while the old one is still open, and then replaces it in one step. After a crash
- * before that, the next start repeats this with the same file.
+ * <p>The log already contains the snapshot record. A new store is filled while the old one is still open, and then
+ * replaces it in one step. After a crash before that, the next start repeats this with the same file.
  */
 public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
@@ -46,8 +46,8 @@ public final class SnapshotInstaller {
     /**
      * Installs the database that was received for the snapshot.
      *
-     * @param installed called on the apply loop when the new state is in use; no entries may be applied before that. The future completes when the last reader
-     * has released the old state
+     * @param installed called on the apply loop when the new state is in use; no entries may be applied before that.
+     *     The future completes when the last reader has released the old state
      */
     public void install(Snapshot snapshot, Consumer<CompletableFuture<Void>> installed) {
         LOG.atInfo()
@@ -85,7 +85,10 @@ public final class SnapshotInstaller {
         successor.close();
     }
 
-    /** Closes a filled store that is not in use yet. Call after the apply loop has stopped. The next start fills the store again. */
+    /**
+     * Closes a filled store that is not in use yet. Call after the apply loop has stopped. The next start fills the
+     * store again.
+     */
     public void close() {
         Backend.Successor lost;
         synchronized (this) {
@@ -129,7 +132,10 @@ public final class SnapshotInstaller {
         installed.accept(gone);
     }
 
-    /** Deletes the old files. An in-memory engine keeps the received database, because a restart needs it until the next image is written. */
+    /**
+     * Deletes the old files. An in-memory engine keeps the received database, because a restart needs it until the next
+     * image is written.
+     */
     private void tidyUp(Snapshot snapshot) {
         try {
             files.stores().deleteAllBut(snapshot.index());

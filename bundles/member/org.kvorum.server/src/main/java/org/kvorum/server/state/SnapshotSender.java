@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the database to members that need log entries which this member has already deleted. It sends the currently applied state, which is newer than the
- * snapshot that Raft has requested. During the transfer, and for a while afterwards, the log keeps the entries after that state. Otherwise the receiver would
- * soon need the next snapshot.
+ * Sends the database to members that need log entries which this member has already deleted. It sends the currently
+ * applied state, which is newer than the snapshot that Raft has requested. During the transfer, and for a while
+ * afterwards, the log keeps the entries after that state. Otherwise the receiver would soon need the next snapshot.
  */
 public final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
@@ -99,7 +99,9 @@ public final class SnapshotSender {
                         new Source(taken.image(), () -> over(number)));
     }
 
-    /** Returns the index after which entries must be kept, {@link Long#MAX_VALUE} if no member needs them. Thread-safe. */
+    /**
+     * Returns the index after which entries must be kept, {@link Long#MAX_VALUE} if no member needs them. Thread-safe.
+     */
     public long keptFrom() {
         synchronized (kept) {
             return kept.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);

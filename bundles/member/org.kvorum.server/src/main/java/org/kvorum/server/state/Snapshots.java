@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes snapshots, so that old log entries can be deleted. After a number of entries, it makes the state durable, writes a snapshot record to the log, and
- * deletes older entries. To make the state durable, it commits a durable engine, and writes an image file for an in-memory engine. During a switch between the
- * two kinds, it does both.
+ * Takes snapshots, so that old log entries can be deleted. After a number of entries, it makes the state durable,
+ * writes a snapshot record to the log, and deletes older entries. To make the state durable, it commits a durable
+ * engine, and writes an image file for an in-memory engine. During a switch between the two kinds, it does both.
  *
- * <p>The order matters: first the durable state, then the {@code .snap} file and the record, then the deletion. Snapshots start on the apply loop, one at a
- * time.
+ * <p>The order matters: first the durable state, then the {@code .snap} file and the record, then the deletion.
+ * Snapshots start on the apply loop, one at a time.
  */
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
@@ -43,7 +43,10 @@ public final class Snapshots {
     private final Consumer<Throwable> failure;
 
     private long lastIndex;
-    /** The index of the last snapshot that has a record in the log. It is lower than {@link #lastIndex} if a later image could not be saved. */
+    /**
+     * The index of the last snapshot that has a record in the log. It is lower than {@link #lastIndex} if a later image
+     * could not be saved.
+     */
     private long recordedIndex;
 
     private long bytes;
@@ -62,7 +65,10 @@ public final class Snapshots {
         /** Returns the members in the format that older versions of etcd need to start from a snapshot. Apply loop. */
         Bytes legacyStore();
 
-        /** Returns the index after which another member needs the entries of the log, {@link Long#MAX_VALUE} if none does. */
+        /**
+         * Returns the index after which another member needs the entries of the log, {@link Long#MAX_VALUE} if none
+         * does.
+         */
         long entriesNeededAfter();
 
         /** Called when the state at the index is on disk. May block. */
@@ -111,7 +117,10 @@ public final class Snapshots {
         }
     }
 
-    /** Takes a snapshot now, or after the running one. Completes when everything that was applied before the call is durable. Apply loop only. */
+    /**
+     * Takes a snapshot now, or after the running one. Completes when everything that was applied before the call is
+     * durable. Apply loop only.
+     */
     public CompletableFuture<Void> takeNow() {
         if (!busy) {
             return take();

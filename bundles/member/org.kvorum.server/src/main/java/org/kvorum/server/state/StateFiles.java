@@ -20,7 +20,8 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.server.settings.ServerSettings;
 
 /**
- * The files that keep the state of a member across restarts: the stores of an engine, databases from leaders, and images for in-memory engines.
+ * The files that keep the state of a member across restarts: the stores of an engine, databases from leaders, and
+ * images for in-memory engines.
  *
  * <p>During an engine switch, a snapshot saves what both engines need, so that the member can restart with either.
  */
@@ -118,8 +119,8 @@ public final class StateFiles {
     public record Found(Store store, String name, long index) {}
 
     /**
-     * Opens the newest state, and deletes nothing. It is older than the newest snapshot if files are missing. Finishes the installation of a received database
-     * if it was interrupted.
+     * Opens the newest state, and deletes nothing. It is older than the newest snapshot if files are missing. Finishes
+     * the installation of a received database if it was interrupted.
      *
      * @param newest the newest snapshot record of the log
      */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
-import org.kvorum.api.member.Method;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.server.LocalCluster.get;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchCreate;

@@ -99,8 +99,8 @@ class CorruptionChecksTest {
     }
 
     /**
-     * Waits for the alarm of the member {@code c}. The leader takes its own data for right. So if {@code c} has become the leader, which a busy machine can cause,
-     * the alarm names another member.
+     * Waits for the alarm of the member {@code c}. The leader takes its own data for right. So if {@code c} has become
+     * the leader, which a busy machine can cause, the alarm names another member.
      */
     private static void awaitAlarm(LocalCluster cluster) {
         var damaged = cluster.member("c");

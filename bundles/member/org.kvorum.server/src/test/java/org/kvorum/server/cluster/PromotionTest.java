@@ -32,7 +32,9 @@ import org.kvorum.server.Stub;
 import org.kvorum.server.log.Proposals;
 import org.kvorum.server.log.RequestIds;
 
-/** Promotions on a leader that has removed itself, and is still the leader until the others have received the removal. */
+/**
+ * Promotions on a leader that has removed itself, and is still the leader until the others have received the removal.
+ */
 final class PromotionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long ID = 1;

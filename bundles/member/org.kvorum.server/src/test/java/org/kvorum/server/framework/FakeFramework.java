@@ -22,7 +22,9 @@ import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 
-/** A framework with only a service registry. It calls listeners on the thread that registers or unregisters a service. */
+/**
+ * A framework with only a service registry. It calls listeners on the thread that registers or unregisters a service.
+ */
 final class FakeFramework {
     private final List<Service<?>> services = new CopyOnWriteArrayList<>();
     private final Map<ServiceListener, Filter> listeners = new ConcurrentHashMap<>();

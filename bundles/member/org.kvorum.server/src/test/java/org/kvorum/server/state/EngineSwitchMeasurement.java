@@ -15,9 +15,9 @@ import org.kvorum.server.Load;
 import org.kvorum.server.LocalCluster;
 
 /**
- * Measures switches of the storage engine; started by hand. The arguments are a directory, the number of keys with 256 B each, and the engines: the first one
- * is used at the start, and the member then switches to the others. Prints the duration of each switch, and the latency of one put every two milliseconds,
- * before and during the switch.
+ * Measures switches of the storage engine; started by hand. The arguments are a directory, the number of keys with 256
+ * B each, and the engines: the first one is used at the start, and the member then switches to the others. Prints the
+ * duration of each switch, and the latency of one put every two milliseconds, before and during the switch.
  */
 final class EngineSwitchMeasurement {
     private static final String VALUE = value();

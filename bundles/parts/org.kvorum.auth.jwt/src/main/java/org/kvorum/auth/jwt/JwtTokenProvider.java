@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signed tokens (RFC 7519). Options: {@code sign-method}, {@code priv-key}, {@code pub-key} and {@code ttl}, as in etcd. A key file may also contain a set of keys
- * (JWKS, RFC 7517).
+ * Signed tokens (RFC 7519). Options: {@code sign-method}, {@code priv-key}, {@code pub-key} and {@code ttl}, as in
+ * etcd. A key file may also contain a set of keys (JWKS, RFC 7517).
  */
 @Component
 public final class JwtTokenProvider implements TokenProvider {

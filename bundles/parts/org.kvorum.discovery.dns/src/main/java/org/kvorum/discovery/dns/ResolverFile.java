@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads the search domains from the configuration file of the system's resolver. As in etcd, they are appended to short names. */
+/**
+ * Reads the search domains from the configuration file of the system's resolver. As in etcd, they are appended to short
+ * names.
+ */
 final class ResolverFile {
     private ResolverFile() {}
 

@@ -15,9 +15,11 @@ import org.kvorum.text.HostPort;
 import org.kvorum.text.Url;
 
 /**
- * Derives the initial cluster from the SRV records of a domain. The member itself has its own name; the other members have numbers as names.
+ * Derives the initial cluster from the SRV records of a domain. The member itself has its own name; the other members
+ * have numbers as names.
  *
- * <p>All records must resolve. If a member ignored unresolved records, it would create a different cluster than the other members.
+ * <p>All records must resolve. If a member ignored unresolved records, it would create a different cluster than the
+ * other members.
  */
 final class SrvCluster {
     private static final Comparator<SrvRecord> ORDER = Comparator.comparingInt(SrvRecord::priority)

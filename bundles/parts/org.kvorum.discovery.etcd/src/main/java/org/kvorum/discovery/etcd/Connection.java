@@ -31,7 +31,10 @@ import org.kvorum.proto.etcdserverpb.WatchGrpc;
 import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
-/** A connection to one endpoint of the discovery service. Only the resolution of the host name blocks. Answers arrive on the given executor. */
+/**
+ * A connection to one endpoint of the discovery service. Only the resolution of the host name blocks. Answers arrive on
+ * the given executor.
+ */
 final class Connection implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 

@@ -8,7 +8,8 @@ import java.util.stream.Collectors;
 import org.kvorum.api.discovery.DiscoveryException;
 
 /**
- * The contents of a registry at one revision. The first {@code size} entries, in the order of their creation, are the founders of the cluster.
+ * The contents of a registry at one revision. The first {@code size} entries, in the order of their creation, are the
+ * founders of the cluster.
  *
  * @param size the number of founders
  * @param entries the registered members

@@ -15,7 +15,10 @@ import org.kvorum.proto.mvccpb.KeyValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers the member and waits until all other founders have registered, too. Its state belongs to the loop of the request. */
+/**
+ * Registers the member and waits until all other founders have registered, too. Its state belongs to the loop of the
+ * request.
+ */
 final class RegistrySearch {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySearch.class);
     /** The longest pause between two attempts is this power of two. */
@@ -194,7 +197,10 @@ final class RegistrySearch {
         request.loop().schedule(pause, this::attempt);
     }
 
-    /** Returns the pause before the next attempt: none until each endpoint was tried once, then increasing ones after each round. */
+    /**
+     * Returns the pause before the next attempt: none until each endpoint was tried once, then increasing ones after
+     * each round.
+     */
     private Duration pause() {
         int rounds = attempts / settings.endpoints().size();
         boolean more = attempts % settings.endpoints().size() != 0;

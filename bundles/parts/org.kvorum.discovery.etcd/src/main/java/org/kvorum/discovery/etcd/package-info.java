@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The discovery mode {@code etcd}: the founders register themselves in a registry, which is a few keys in another etcd cluster. */
+/**
+ * The discovery mode {@code etcd}: the founders register themselves in a registry, which is a few keys in another etcd
+ * cluster.
+ */
 @NullMarked
 package org.kvorum.discovery.etcd;
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The discovery mode {@code static}: {@code --initial-cluster} lists the founders. The package cannot be named {@code static}, which is a keyword. */
+/**
+ * The discovery mode {@code static}: {@code --initial-cluster} lists the founders. The package cannot be named
+ * {@code static}, which is a keyword.
+ */
 @NullMarked
 package org.kvorum.discovery.fixed;
 

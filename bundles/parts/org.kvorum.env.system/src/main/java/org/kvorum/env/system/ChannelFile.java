@@ -7,8 +7,8 @@ import java.nio.channels.FileChannel;
 import org.kvorum.api.env.DiskFile;
 
 /**
- * A file of the operating system. The JDK closes the channel of an interrupted thread, so the interrupt flag is cleared during each operation, and set again
- * afterwards.
+ * A file of the operating system. The JDK closes the channel of an interrupted thread, so the interrupt flag is cleared
+ * during each operation, and set again afterwards.
  */
 final class ChannelFile implements DiskFile {
     private static final int ZEROS_BYTES = 1 << 20;
@@ -40,8 +40,8 @@ final class ChannelFile implements DiskFile {
     }
 
     /**
-     * Writes zeros, because the JDK has no {@code fallocate}. Later writes then change neither the size nor the blocks of the file, which makes their sync
-     * faster.
+     * Writes zeros, because the JDK has no {@code fallocate}. Later writes then change neither the size nor the blocks
+     * of the file, which makes their sync faster.
      */
     @Override
     public void preallocate(long size) throws IOException {

@@ -14,7 +14,10 @@ import org.kvorum.api.env.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses connections when few file descriptors are left, because a member that cannot open its next file must stop. Thread-safe. */
+/**
+ * Refuses connections when few file descriptors are left, because a member that cannot open its next file must stop.
+ * Thread-safe.
+ */
 final class Descriptors {
     private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);
     private static final Path PROCESS = Path.of("/proc/self");
@@ -68,7 +71,10 @@ final class Descriptors {
                         + " close idle connections or raise the limit (ulimit -n, LimitNOFILE)");
     }
 
-    /** Returns how many descriptors this process can still open. Only Linux provides this number; elsewhere, returns {@link Long#MAX_VALUE}. */
+    /**
+     * Returns how many descriptors this process can still open. Only Linux provides this number; elsewhere, returns
+     * {@link Long#MAX_VALUE}.
+     */
     static long free() {
         try (var limits = Files.lines(PROCESS.resolve("limits"))) {
             var soft = limits.filter(line -> line.startsWith(LIMIT))

@@ -26,13 +26,15 @@ import org.kvorum.api.env.DiskLockedException;
 /**
  * The files of the operating system.
  *
- * <p>POSIX releases a process's lock on a file as soon as the process closes <em>any</em> of its handles of that file. So the handles of a locked file stay
- * open until the lock is released.
+ * <p>POSIX releases a process's lock on a file as soon as the process closes <em>any</em> of its handles of that file.
+ * So the handles of a locked file stay open until the lock is released.
  */
 final class SystemDisk implements Disk {
     private static final FileAttribute<?>[] NOT_POSIX = {};
 
-    /** The held locks by the identity of their file, which does not change when the file is renamed. Guarded by itself. */
+    /**
+     * The held locks by the identity of their file, which does not change when the file is renamed. Guarded by itself.
+     */
     private final Map<Object, Lock> locks = new HashMap<>();
 
     @Override

@@ -16,8 +16,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ServiceScope;
 
 /**
- * The operating system as an environment. Every loop is a platform thread that keeps the process alive until the loop is closed. The random numbers are
- * cryptographically secure.
+ * The operating system as an environment. Every loop is a platform thread that keeps the process alive until the loop
+ * is closed. The random numbers are cryptographically secure.
  *
  * <p>Do not interrupt a thread that uses the disk: the JDK closes the file that an interrupted thread is using.
  */

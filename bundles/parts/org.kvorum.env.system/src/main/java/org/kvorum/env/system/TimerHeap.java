@@ -4,7 +4,10 @@ package org.kvorum.env.system;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A heap of timers, ordered by deadline and then by insertion. Each timer knows its place, so that it can be removed quickly. */
+/**
+ * A heap of timers, ordered by deadline and then by insertion. Each timer knows its place, so that it can be removed
+ * quickly.
+ */
 final class TimerHeap {
     /** The place of a timer that is not in the heap. */
     private static final int NOWHERE = -1;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Implements {@link org.kvorum.api.env.Environment} with the clocks, random numbers, threads and files of the operating system. No other package uses these
- * directly. Created by the OSGi framework or with {@code new}; thread-safe.
+ * Implements {@link org.kvorum.api.env.Environment} with the clocks, random numbers, threads and files of the operating
+ * system. No other package uses these directly. Created by the OSGi framework or with {@code new}; thread-safe.
  */
 @Export
 @Version("1.0.0")

@@ -21,8 +21,9 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * The queues of all locks and elections of a member. Each contender creates a key below the name, attached to its lease. The oldest key holds the lock or leads.
- * Futures fail with a {@link RequestException} if the member refuses a request.
+ * The queues of all locks and elections of a member. Each contender creates a key below the name, attached to its
+ * lease. The oldest key holds the lock or leads. Futures fail with a {@link RequestException} if the member refuses a
+ * request.
  */
 public final class LockQueue {
     private static final int ASCENDING = 1;
@@ -35,7 +36,8 @@ public final class LockQueue {
     /**
      * Creates the queues of a member.
      *
-     * @param caller returns the client that uses them; called for each request, because a client may wait long in a queue
+     * @param caller returns the client that uses them; called for each request, because a client may wait long in a
+     *     queue
      */
     public LockQueue(Member member, Supplier<Caller> caller) {
         this.member = member;
@@ -47,7 +49,10 @@ public final class LockQueue {
         return name.concat(Bytes.utf8("/"));
     }
 
-    /** Returns the key of a lease in a queue: its id is written as Go prints it in hexadecimal, signed and without padding. */
+    /**
+     * Returns the key of a lease in a queue: its id is written as Go prints it in hexadecimal, signed and without
+     * padding.
+     */
     public static Bytes key(Bytes name, long lease) {
         return prefix(name).concat(Bytes.utf8(Long.toString(lease, 16)));
     }
@@ -76,8 +81,9 @@ public final class LockQueue {
     }
 
     /**
-     * Completes when no other place is before this one. The place itself may be gone by then, together with its lease. Fails with {@link ErrorCode#COMPACTED} if a
-     * compaction has removed what it waits for; it may be called again then. Complete or cancel the future to end the waiting.
+     * Completes when no other place is before this one. The place itself may be gone by then, together with its lease.
+     * Fails with {@link ErrorCode#COMPACTED} if a compaction has removed what it waits for; it may be called again
+     * then. Complete or cancel the future to end the waiting.
      */
     public CompletableFuture<Void> awaitTurn(Place place) {
         return place.first() ? CompletableFuture.completedFuture(null) : new Turn(member, caller, this, place).begin();

@@ -17,8 +17,9 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 
 /**
- * One wait in a queue. It watches only the place directly before its own, so that a key that is deleted wakes one waiter and not all of them. That waiter looks
- * again, because the place before may have been given up early. It also looks again after the hub has ended the watch.
+ * One wait in a queue. It watches only the place directly before its own, so that a key that is deleted wakes one
+ * waiter and not all of them. That waiter looks again, because the place before may have been given up early. It also
+ * looks again after the hub has ended the watch.
  */
 final class Turn {
     private final Member member;

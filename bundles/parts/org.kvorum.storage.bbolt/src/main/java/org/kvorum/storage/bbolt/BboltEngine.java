@@ -20,7 +20,8 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * Reads and writes etcd's database in place. A store is the file {@value #FILE} in its directory; the engine ignores other files there.
+ * Reads and writes etcd's database in place. A store is the file {@value #FILE} in its directory; the engine ignores
+ * other files there.
  *
  * <p>It needs the disk of {@link #on}.
  */

@@ -11,8 +11,8 @@ import org.kvorum.api.storage.StoreView;
 /** Produces the pages of a view while they are read. */
 final class BboltImage implements SnapshotImage {
     /**
-     * The meta page 0 is the valid one, with an even transaction number, as bbolt does it. So the first transaction of a program that opens the file writes
-     * page 1 and keeps page 0.
+     * The meta page 0 is the valid one, with an even transaction number, as bbolt does it. So the first transaction of
+     * a program that opens the file writes page 1 and keeps page 0.
      */
     static final long TRANSACTION = 2;
 

@@ -22,8 +22,8 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * An open database. A batch is a transaction of bbolt: new pages are written into free space and synced. Then the older one of the two meta pages is replaced by one
- * that refers to them, and synced too.
+ * An open database. A batch is a transaction of bbolt: new pages are written into free space and synced. Then the older
+ * one of the two meta pages is replaced by one that refers to them, and synced too.
  */
 final class BboltStore implements Store {
     /** The operating system caches the file as well, so a part of the allowed memory is enough. */
@@ -85,8 +85,8 @@ final class BboltStore implements Store {
     }
 
     /**
-     * Opens the database without changing it. Reads and checks all of it: the free pages are those that no tree uses. A list of free pages has no checksum, so
-     * it is neither read nor written.
+     * Opens the database without changing it. Reads and checks all of it: the free pages are those that no tree uses. A
+     * list of free pages has no checksum, so it is neither read nor written.
      */
     static BboltStore open(DiskFile file, Path path, AutoCloseable lock, StoreOptions options) throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
@@ -139,8 +139,8 @@ final class BboltStore implements Store {
     }
 
     /**
-     * Moves the last pages of the file into free space, and truncates the file when no view needs them any more. If the gaps are too small for the large
-     * values at the end, it first joins them by copying all data behind the end.
+     * Moves the last pages of the file into free space, and truncates the file when no view needs them any more. If the
+     * gaps are too small for the large values at the end, it first joins them by copying all data behind the end.
      */
     @Override
     public boolean reclaim() {

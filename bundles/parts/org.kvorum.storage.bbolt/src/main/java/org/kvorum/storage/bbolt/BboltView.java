@@ -14,7 +14,10 @@ import org.kvorum.bytes.Bytes;
 
 /** A view of one state of the file. */
 final class BboltView implements StoreView {
-    /** For the leaf of a single record. Leaves are not cached: the system has them already, and most of their records are old revisions. */
+    /**
+     * For the leaf of a single record. Leaves are not cached: the system has them already, and most of their records
+     * are old revisions.
+     */
     private static final ThreadLocal<byte[]> LEAF = ThreadLocal.withInitial(() -> new byte[Layout.PAGE_BYTES]);
 
     /** For the leaves of many records. Taken out while it is used, because a receiver may read, too. */

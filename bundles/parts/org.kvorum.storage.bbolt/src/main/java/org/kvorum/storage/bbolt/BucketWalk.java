@@ -10,7 +10,10 @@ import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
-/** Adds the records of all buckets to their trees, one by one, and the buckets to the root. The same view always produces the same pages. */
+/**
+ * Adds the records of all buckets to their trees, one by one, and the buckets to the root. The same view always
+ * produces the same pages.
+ */
 final class BucketWalk implements AutoCloseable {
     private final StoreView view;
     private final PageOutput output;

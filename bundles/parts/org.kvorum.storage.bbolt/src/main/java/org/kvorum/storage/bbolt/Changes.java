@@ -8,7 +8,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
-/** The changes of one tree by a transaction. Collects them in any order, and then returns them by key; of several changes of a key, only the last one counts. */
+/**
+ * The changes of one tree by a transaction. Collects them in any order, and then returns them by key; of several
+ * changes of a key, only the last one counts.
+ */
 final class Changes {
     private final List<Change> all = new ArrayList<>();
     private boolean sorted = true;

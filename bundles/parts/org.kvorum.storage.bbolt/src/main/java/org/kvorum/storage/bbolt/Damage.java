@@ -3,7 +3,10 @@ package org.kvorum.storage.bbolt;
 
 import java.io.Serial;
 
-/** Damage inside a page. The caller adds the file and the page, and throws a {@link org.kvorum.api.snapshot.SnapshotException}. */
+/**
+ * Damage inside a page. The caller adds the file and the page, and throws a
+ * {@link org.kvorum.api.snapshot.SnapshotException}.
+ */
 final class Damage extends Exception {
     @Serial
     private static final long serialVersionUID = 1;

@@ -14,13 +14,18 @@ final class Layout {
     static final int LEAF = 0x02;
     static final int META = 0x04;
 
-    /** In a branch: position u32, key size u32, child u64. In a leaf: flags u32, position u32, key size u32, value size u32. */
+    /**
+     * In a branch: position u32, key size u32, child u64. In a leaf: flags u32, position u32, key size u32, value size
+     * u32.
+     */
     static final int ELEMENT_BYTES = 16;
 
     /** The flag of a leaf element whose value is a bucket. */
     static final int BUCKET = 0x01;
 
-    /** The size of the header in the value of a bucket: root u64, sequence u64. If the root is 0, a leaf page follows. */
+    /**
+     * The size of the header in the value of a bucket: root u64, sequence u64. If the root is 0, a leaf page follows.
+     */
     static final int BUCKET_HEADER_BYTES = 16;
 
     static final int KEY_BYTES_MAX = 32768;

@@ -12,8 +12,8 @@ import java.nio.ByteOrder;
  * @param freelist the page with the list of free pages, or {@link #NO_FREELIST}
  * @param end the number of pages; all used pages have lower ids
  * @param transaction the number of the transaction that wrote it; the valid meta page with the higher one is used
- * @param seal the total of the checksums of all used pages ({@link PageSums}), or {@link #NO_SEAL}. It follows bbolt's fields, with a checksum over both. bbolt
- *     ignores it, and fills its place with zeros when it writes the meta page
+ * @param seal the total of the checksums of all used pages ({@link PageSums}), or {@link #NO_SEAL}. It follows bbolt's
+ *     fields, with a checksum over both. bbolt ignores it, and fills its place with zeros when it writes the meta page
  */
 record Meta(int pageSize, long root, long freelist, long end, long transaction, long seal) {
     /** The size from the start of the page to the end of the seal and its checksum. */

@@ -10,7 +10,9 @@ import java.util.Objects;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
 
-/** A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order. */
+/**
+ * A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order.
+ */
 final class Page {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle BIG_LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -152,7 +154,10 @@ final class Page {
         return of(bytes, header);
     }
 
-    /** Returns a page without checking the order of its keys: this program has just encoded it, or compares its checksum. */
+    /**
+     * Returns a page without checking the order of its keys: this program has just encoded it, or compares its
+     * checksum.
+     */
     static Page written(Bytes bytes) {
         return new Page(bytes, Header.of(bytes));
     }

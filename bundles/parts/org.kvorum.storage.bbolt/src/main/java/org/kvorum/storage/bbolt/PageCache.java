@@ -6,16 +6,20 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps some of the pages that were read repeatedly or written last. Each page has one possible slot, so no page needs to be searched or ordered. Thread-safe.
+ * Keeps some of the pages that were read repeatedly or written last. Each page has one possible slot, so no page needs
+ * to be searched or ordered. Thread-safe.
  *
- * <p>A page of the file is written again only when no reader can need its old content, so the writer alone decides when a cached page is obsolete.
+ * <p>A page of the file is written again only when no reader can need its old content, so the writer alone decides when
+ * a cached page is obsolete.
  */
 final class PageCache {
     static final PageCache NONE = new PageCache(0);
 
     private final AtomicReferenceArray<@Nullable Page> slots;
 
-    /** The ids of the pages in the slots, so that a search for another page does not need to read the page. May be late. */
+    /**
+     * The ids of the pages in the slots, so that a search for another page does not need to read the page. May be late.
+     */
     private final AtomicIntegerArray ids;
 
     /** The page that was read last without being kept, by slot. */
@@ -42,7 +46,10 @@ final class PageCache {
         return page != null && page.id() == id ? page : null;
     }
 
-    /** Keeps a page that was read, if it was the last one of its slot before, too. So a request for many keys does not replace pages that are read often. */
+    /**
+     * Keeps a page that was read, if it was the last one of its slot before, too. So a request for many keys does not
+     * replace pages that are read often.
+     */
     void offer(Page page) {
         if (slots.length() != 0 && candidates.getAndSet(slot(page.id()), (int) page.id()) == (int) page.id()) {
             keep(page);

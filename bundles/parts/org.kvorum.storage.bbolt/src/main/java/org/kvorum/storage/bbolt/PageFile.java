@@ -178,7 +178,9 @@ final class PageFile {
         return found;
     }
 
-    /** Checks that an empty leaf contains only zeros, as bbolt writes it. Otherwise the number of its elements was lost. */
+    /**
+     * Checks that an empty leaf contains only zeros, as bbolt writes it. Otherwise the number of its elements was lost.
+     */
     private static void checkEmpty(Bytes page) throws Damage {
         for (int i = Layout.PAGE_HEADER_BYTES; i < page.length(); i++) {
             if (page.at(i) != 0) {

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Knows which pages of a file are free. A page that a transaction removes from the trees becomes free when no reader sees an older state, and not before the next
- * transaction. So after a crash, the state before the last transaction is still complete. Used by the writer only.
+ * Knows which pages of a file are free. A page that a transaction removes from the trees becomes free when no reader
+ * sees an older state, and not before the next transaction. So after a crash, the state before the last transaction is
+ * still complete. Used by the writer only.
  */
 final class PageSpace {
     /** The pages of the newest state. */
@@ -123,7 +124,10 @@ final class PageSpace {
         return used.cardinality();
     }
 
-    /** Returns a page id such that the used pages from it to the end of the file fit into the free pages before it, and are not more than the maximum. */
+    /**
+     * Returns a page id such that the used pages from it to the end of the file fit into the free pages before it, and
+     * are not more than the maximum.
+     */
     int tail(int pagesMax) {
         int start = taken.length();
         int freeBefore = start - taken.cardinality();

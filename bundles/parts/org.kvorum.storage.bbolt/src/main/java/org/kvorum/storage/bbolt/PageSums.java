@@ -4,8 +4,9 @@ package org.kvorum.storage.bbolt;
 import java.util.Arrays;
 
 /**
- * The checksums of the pages of a file. bbolt's pages have no room for one, so they are kept in memory, and only their total is stored ({@link Meta}). One
- * thread changes them; a reader may ask for each page of a state that was published to it.
+ * The checksums of the pages of a file. bbolt's pages have no room for one, so they are kept in memory, and only their
+ * total is stored ({@link Meta}). One thread changes them; a reader may ask for each page of a state that was published
+ * to it.
  */
 final class PageSums {
     private volatile int[] sums = new int[64];

@@ -9,7 +9,10 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
 
-/** Writes the pages of one transaction after the other into free space of the file. Adjacent pages reach the file in one write. */
+/**
+ * Writes the pages of one transaction after the other into free space of the file. Adjacent pages reach the file in one
+ * write.
+ */
 final class PageWriter implements PageSink {
     private static final int PIECE_BYTES = 256 << 10;
 

@@ -6,8 +6,9 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Builds a tree from sorted records, and from pages that are already in the file. Keeps two pages for each level in memory: one that takes elements, and the full
- * one before it. So if the last page would be almost empty, both can share their elements.
+ * Builds a tree from sorted records, and from pages that are already in the file. Keeps two pages for each level in
+ * memory: one that takes elements, and the full one before it. So if the last page would be almost empty, both can
+ * share their elements.
  */
 final class TreeBuilder {
     /** A branch with one child would be useless. */
@@ -59,8 +60,8 @@ final class TreeBuilder {
         }
 
         /**
-         * Returns whether a large value shares the overflow pages of the others. Otherwise, with values of about one and a half pages, a quarter of the file would
-         * be unused. For larger values this would only slow down reading.
+         * Returns whether a large value shares the overflow pages of the others. Otherwise, with values of about one
+         * and a half pages, a quarter of the file would be unused. For larger values this would only slow down reading.
          */
         private boolean sharesOverflow(Item item, long together) {
             return together > pageBytes
@@ -144,7 +145,8 @@ final class TreeBuilder {
      * @param height the number of levels below the page; 0 for a leaf
      * @param key a lower limit of its keys, greater than all earlier keys
      * @param smallAccepted whether the pages before it may be almost empty
-     * @return {@code false} if the last records before it need to share a page with its own; then add its content instead
+     * @return {@code false} if the last records before it need to share a page with its own; then add its content
+     *     instead
      */
     boolean addPage(int height, Bytes key, long page, boolean smallAccepted) {
         for (int i = 0; i <= height && i < levels.size(); i++) {

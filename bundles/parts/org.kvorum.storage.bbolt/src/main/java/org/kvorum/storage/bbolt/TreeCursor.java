@@ -24,7 +24,10 @@ final class TreeCursor {
     /** The number of successive leaves so far. The next block has half as many. */
     private int successive = 1;
 
-    /** Receives all leaves, one after the other; {@code null} if each needs memory of its own, because records must stay valid. */
+    /**
+     * Receives all leaves, one after the other; {@code null} if each needs memory of its own, because records must stay
+     * valid.
+     */
     private final byte @Nullable [] buffer;
 
     private Page leaf;
@@ -62,7 +65,8 @@ final class TreeCursor {
     }
 
     /**
-     * Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same memory.
+     * Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same
+     * memory.
      *
      * @param buffer with room for a page, and for {@link #BLOCK_BYTES_MAX}
      */
@@ -112,7 +116,8 @@ final class TreeCursor {
     }
 
     /**
-     * Moves to the record with the key, and returns whether there is one. Otherwise, the cursor is before the next record.
+     * Moves to the record with the key, and returns whether there is one. Otherwise, the cursor is before the next
+     * record.
      *
      * @param key not less than that of the current record, and below the end of the interval
      */
@@ -168,7 +173,10 @@ final class TreeCursor {
         enter(0);
     }
 
-    /** Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they are successive. */
+    /**
+     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they are
+     * successive.
+     */
     private Page leafBelow(Branch branch) throws IOException {
         long id = branch.page.child(branch.next);
         while (!block.isEmpty() && block.element().id() != id) {

@@ -13,7 +13,9 @@ import org.kvorum.bytes.Bytes;
 
 /** Reads the root and the tree of each bucket in order, and checks everything. */
 final class TreeReader {
-    /** The maximum depth. Branches have at least two children, so this is enough for any disk; a deeper tree is damaged. */
+    /**
+     * The maximum depth. Branches have at least two children, so this is enough for any disk; a deeper tree is damaged.
+     */
     private static final int DEPTH_MAX = 64;
 
     private final PageFile pages;
@@ -23,7 +25,9 @@ final class TreeReader {
     /** For all leaves of buckets, if no target keeps their records. */
     private final byte[] buffer;
 
-    /** The pages that were read. A second reference to a page means that the tree is damaged and may contain a cycle. */
+    /**
+     * The pages that were read. A second reference to a page means that the tree is damaged and may contain a cycle.
+     */
     private final BitSet used = new BitSet();
 
     /** Creates a reader; without a target, it only checks the file. */

@@ -4,7 +4,10 @@ package org.kvorum.storage.bbolt;
 import java.io.IOException;
 import org.kvorum.bytes.Bytes;
 
-/** Builds the next state of a tree. Pages without changes stay in the file where they are; only the others are read and written anew. */
+/**
+ * Builds the next state of a tree. Pages without changes stay in the file where they are; only the others are read and
+ * written anew.
+ */
 final class TreeUpdate {
     /** No page is moved. */
     static final long NOWHERE = Long.MAX_VALUE;
@@ -84,7 +87,10 @@ final class TreeUpdate {
         }
     }
 
-    /** Returns whether all changes come after the last record of a leaf that is full. So appended records do not move large values before them. */
+    /**
+     * Returns whether all changes come after the last record of a leaf that is full. So appended records do not move
+     * large values before them.
+     */
     private boolean canStay(Page leaf) {
         if (leaf.count() == 0 || leaf.id() >= moveFrom) {
             return false;

@@ -22,8 +22,9 @@ import org.kvorum.bytes.WireReader;
 /** Reads files that were written by other programs. */
 final class RealFileTest {
     /**
-     * The output of {@code etcdctl snapshot save} of etcd 3.5.30 after: 60 puts of k/1 to k/60, a put with a lease, deletes of k/7 and of [k/1, k/2), values
-     * of 9000 and 20000 bytes, a user with a role, one more put, a compaction at revision 30 and an empty value.
+     * The output of {@code etcdctl snapshot save} of etcd 3.5.30 after: 60 puts of k/1 to k/60, a put with a lease,
+     * deletes of k/7 and of [k/1, k/2), values of 9000 and 20000 bytes, a user with a role, one more put, a compaction
+     * at revision 30 and an empty value.
      */
     private static final String ETCD = "etcd-3.5.30.db.gz";
 
@@ -84,7 +85,10 @@ final class RealFileTest {
         }
     }
 
-    /** The expected number is the hash that {@code etcdutl snapshot status} shows for the file; it covers all names, keys and values. */
+    /**
+     * The expected number is the hash that {@code etcdutl snapshot status} shows for the file; it covers all names,
+     * keys and values.
+     */
     @Test
     void hashOfEveryRecordIsEtcds() throws IOException {
         var model = SnapshotFiles.read(SnapshotFiles.resource(ETCD));
@@ -106,7 +110,8 @@ final class RealFileTest {
     }
 
     /**
-     * These files have a different page size, a freelist, free pages with old content, a bucket with a sequence, and the newer meta page in either position.
+     * These files have a different page size, a freelist, free pages with old content, a bucket with a sequence, and
+     * the newer meta page in either position.
      */
     @ParameterizedTest
     @ValueSource(ints = {1024, 16384})

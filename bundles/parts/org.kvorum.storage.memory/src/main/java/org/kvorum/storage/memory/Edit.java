@@ -4,7 +4,10 @@ package org.kvorum.storage.memory;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
-/** The changes of one batch. It changes its own nodes in place and copies all others first, so that earlier roots stay unchanged. */
+/**
+ * The changes of one batch. It changes its own nodes in place and copies all others first, so that earlier roots stay
+ * unchanged.
+ */
 final class Edit {
     /** Nodes with fewer records than this are merged with a neighbour if the result has enough free space. */
     private static final int SPARSE = Node.CAPACITY / 4;

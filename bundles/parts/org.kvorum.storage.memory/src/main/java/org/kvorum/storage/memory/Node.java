@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A node of a tree. A leaf has keys, and their values in {@code slots}. An inner node has children in {@code slots}, and lower bounds of their keys in
- * {@code keys}; the first bound is never read.
+ * A node of a tree. A leaf has keys, and their values in {@code slots}. An inner node has children in {@code slots},
+ * and lower bounds of their keys in {@code keys}; the first bound is never read.
  *
  * <p>Only the {@link Edit} that created a node changes it; after that edit the node is immutable.
  */

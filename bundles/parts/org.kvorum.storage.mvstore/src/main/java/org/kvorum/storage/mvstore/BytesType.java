@@ -9,8 +9,8 @@ import org.h2.mvstore.type.BasicDataType;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The file format of keys and values: the length and bytes of each one, then a checksum over all of a page, because MVStore has no checksum over the content
- * of pages.
+ * The file format of keys and values: the length and bytes of each one, then a checksum over all of a page, because
+ * MVStore has no checksum over the content of pages.
  */
 final class BytesType extends BasicDataType<Bytes> {
     static final BytesType INSTANCE = new BytesType();

@@ -11,8 +11,8 @@ import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.SingleFileStore;
 
 /**
- * The file of a store. Interrupted threads do not close it, as they would close a file channel: the interrupt flag is cleared during reads and writes, and
- * set again afterwards.
+ * The file of a store. Interrupted threads do not close it, as they would close a file channel: the interrupt flag is
+ * cleared during reads and writes, and set again afterwards.
  */
 final class MvFile extends SingleFileStore {
     private static final int HEADER_BLOCKS = 2;
@@ -97,8 +97,8 @@ final class MvFile extends SingleFileStore {
     }
 
     /**
-     * Rewrites the pages with the positions of the chunks. Otherwise such a page at the end of the file would prevent it from shrinking. Called under the
-     * store's lock.
+     * Rewrites the pages with the positions of the chunks. Otherwise such a page at the end of the file would prevent
+     * it from shrinking. Called under the store's lock.
      */
     void rewriteDirectory() {
         getChunks().values().forEach(this::saveChunkMetadataChanges);

@@ -102,7 +102,10 @@ final class MvStore implements Store {
         return file.size();
     }
 
-    /** Copies the live data of the emptiest chunks to a new one. If no chunk is empty enough, moves data from the end of the file into gaps. */
+    /**
+     * Copies the live data of the emptiest chunks to a new one. If no chunk is empty enough, moves data from the end of
+     * the file into gaps.
+     */
     @Override
     public boolean reclaim() {
         try {
@@ -200,8 +203,8 @@ final class MvStore implements Store {
     }
 
     /**
-     * Compacts a little after some batches. A chunk becomes free only when all its pages are obsolete, so without this the file would grow until someone
-     * calls {@link #reclaim}.
+     * Compacts a little after some batches. A chunk becomes free only when all its pages are obsolete, so without this
+     * the file would grow until someone calls {@link #reclaim}.
      */
     private void cleanUp() {
         batches++;

@@ -7,8 +7,8 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.Page;
 
 /**
- * Checks the last written chunk. MVStore itself checks only its start and its end, but after a power failure the middle may be missing. Such a batch was
- * never acknowledged, so the one before it is used.
+ * Checks the last written chunk. MVStore itself checks only its start and its end, but after a power failure the middle
+ * may be missing. Such a batch was never acknowledged, so the one before it is used.
  */
 final class NewestChunk {
     private NewestChunk() {}
@@ -33,7 +33,10 @@ final class NewestChunk {
         }
     }
 
-    /** Checks that MVStore has not silently rolled back more than one version, by comparing with the version in the file's header. */
+    /**
+     * Checks that MVStore has not silently rolled back more than one version, by comparing with the version in the
+     * file's header.
+     */
     private static void checkHeader(MVStore store, MvFile file) {
         var noted = store.getStoreHeader().get("version");
         if (noted == null) {
@@ -64,7 +67,9 @@ final class NewestChunk {
         }
     }
 
-    /** Reads all pages in the chunk. A page is at least as new as its descendants, so older pages need not be visited. */
+    /**
+     * Reads all pages in the chunk. A page is at least as new as its descendants, so older pages need not be visited.
+     */
     private static void read(Page<?, ?> page, int chunk) {
         if (page.isLeaf()) {
             return;

@@ -9,8 +9,8 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.Page;
 
 /**
- * Rewrites selected pages. MVStore can only move whole chunks, and its choice never fills a large gap in front of large chunks. A modified page is written to
- * the next chunk, which goes into the first gap that is large enough.
+ * Rewrites selected pages. MVStore can only move whole chunks, and its choice never fills a large gap in front of large
+ * chunks. A modified page is written to the next chunk, which goes into the first gap that is large enough.
  */
 final class PageRewriter {
     private PageRewriter() {}

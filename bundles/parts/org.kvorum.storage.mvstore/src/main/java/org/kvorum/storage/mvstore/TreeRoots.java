@@ -9,8 +9,9 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The content of the store after a batch: the root of each tree. Pages are immutable, but their space in the file may be reused when no version needs them.
- * So the version is registered as used until the last user has released the snapshot.
+ * The content of the store after a batch: the root of each tree. Pages are immutable, but their space in the file may
+ * be reused when no version needs them. So the version is registered as used until the last user has released the
+ * snapshot.
  */
 final class TreeRoots {
     private final MVStore store;

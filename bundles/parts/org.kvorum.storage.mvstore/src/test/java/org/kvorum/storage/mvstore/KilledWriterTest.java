@@ -14,7 +14,9 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
-/** After a SIGKILL in the middle of its batches, a process has lost no acknowledged batch, and no batch is incomplete. */
+/**
+ * After a SIGKILL in the middle of its batches, a process has lost no acknowledged batch, and no batch is incomplete.
+ */
 @Tag("process")
 class KilledWriterTest {
     private static final int KILLS = 6;

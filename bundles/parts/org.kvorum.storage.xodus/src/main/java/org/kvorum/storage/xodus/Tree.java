@@ -12,8 +12,9 @@ import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The records of a bucket. Xodus cannot store a record that is larger than one of its log files, so large values are divided into pieces. The record contains the
- * first piece; a second tree contains the other pieces and the length of the value.
+ * The records of a bucket. Xodus cannot store a record that is larger than one of its log files, so large values are
+ * divided into pieces. The record contains the first piece; a second tree contains the other pieces and the length of
+ * the value.
  *
  * <pre>
  *   records:  key      first piece

@@ -18,12 +18,17 @@ public final class XodusEngine implements StorageEngine {
 
     private static final int FORMAT = 1;
 
-    /** The limit of open files, because connections need file descriptors too. By default, a large store would open 500 files. */
+    /**
+     * The limit of open files, because connections need file descriptors too. By default, a large store would open 500
+     * files.
+     */
     private static final int OPEN_FILES_MAX = 50;
 
     private static final long LOG_FILE_KILOBYTES = 16 << 10;
 
-    /** The number of bytes read after a cache miss: larger pages slow down random reads, smaller ones sequential reads. */
+    /**
+     * The number of bytes read after a cache miss: larger pages slow down random reads, smaller ones sequential reads.
+     */
     private static final int CACHE_PAGE_BYTES = 16 << 10;
 
     /** The associativity of the cache; with a lower one, frequently used pages replace each other. */

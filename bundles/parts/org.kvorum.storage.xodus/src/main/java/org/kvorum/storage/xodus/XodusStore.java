@@ -93,7 +93,10 @@ final class XodusStore implements Store {
         return environment.getLog().getDiskUsage();
     }
 
-    /** Rewrites one file after the other. The background cleaner of Xodus would be slower, and does not report when it is done. */
+    /**
+     * Rewrites one file after the other. The background cleaner of Xodus would be slower, and does not report when it
+     * is done.
+     */
     @Override
     public boolean reclaim() {
         try {

@@ -12,8 +12,8 @@ import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A view of a snapshot. A Xodus transaction keeps a position in each tree, so only one thread at a time can use it. Each thread therefore borrows a
- * transaction on the same snapshot.
+ * A view of a snapshot. A Xodus transaction keeps a position in each tree, so only one thread at a time can use it.
+ * Each thread therefore borrows a transaction on the same snapshot.
  */
 final class XodusView implements StoreView {
     private static final int IDLE_MAX = 8;

@@ -9,7 +9,8 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 
 /**
- * Encodes the append stream (msgappv2). An append that directly follows the previous one, in the same term, omits the fields that the reader can derive:
+ * Encodes the append stream (msgappv2). An append that directly follows the previous one, in the same term, omits the
+ * fields that the reader can derive:
  *
  * <pre>
  * 0x00                                                          the connection lives

@@ -6,9 +6,15 @@ import java.util.Arrays;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 
-/** Reads a known number of bytes, which may be split between buffers. Each frame has its own array, so that slices of it can be kept without another copy. */
+/**
+ * Reads a known number of bytes, which may be split between buffers. Each frame has its own array, so that slices of it
+ * can be kept without another copy.
+ */
 final class FrameBytes {
-    /** The most memory to allocate in advance, because the length may be wrong. For a longer frame, the array grows while the bytes arrive. */
+    /**
+     * The most memory to allocate in advance, because the length may be wrong. For a longer frame, the array grows
+     * while the bytes arrive.
+     */
     private static final int TRUSTED_BYTES = 1 << 20;
 
     private final long max;

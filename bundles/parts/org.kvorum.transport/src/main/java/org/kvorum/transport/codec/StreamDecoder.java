@@ -9,8 +9,8 @@ import org.kvorum.raft.Message;
 @FunctionalInterface
 public interface StreamDecoder {
     /**
-     * Reads all bytes of the buffer, which may end within a message, and passes on each complete message. Ignores link heartbeats. Messages do not reference
-     * the buffer.
+     * Reads all bytes of the buffer, which may end within a message, and passes on each complete message. Ignores link
+     * heartbeats. Messages do not reference the buffer.
      *
      * @throws org.kvorum.bytes.WireFormatException if the stream is malformed; the decoder must not be used again
      */

@@ -158,7 +158,9 @@ public final class HttpPeerClient implements PeerClient {
         close.run();
     }
 
-    /** Sends the request to one URL after the other until there is a valid answer. A valid refusal is an answer, too. */
+    /**
+     * Sends the request to one URL after the other until there is a valid answer. A valid refusal is an answer, too.
+     */
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Supplier<FullHttpRequest> request, Function<HttpReply, T> read) {
         var answer = new CompletableFuture<T>();

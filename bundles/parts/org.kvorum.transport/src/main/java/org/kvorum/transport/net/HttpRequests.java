@@ -48,7 +48,8 @@ public final class HttpRequests {
      * Sends a request and releases it.
      *
      * @param timeout the time until the answer must be complete
-     * @return completes on the loop, exceptionally if there is no answer; if the caller completes it, the connection is closed
+     * @return completes on the loop, exceptionally if there is no answer; if the caller completes it, the connection is
+     *     closed
      */
     public CompletableFuture<HttpReply> send(PeerUrl url, FullHttpRequest request, Duration timeout) {
         assert loop.executor().inEventLoop();

@@ -11,7 +11,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
-/** Encodes and decodes the messages between members about leases: {@code LeaseKeepAlive…}, and {@code LeaseInternal…} around {@code LeaseTimeToLive…}. Pure. */
+/**
+ * Encodes and decodes the messages between members about leases: {@code LeaseKeepAlive…}, and {@code LeaseInternal…}
+ * around {@code LeaseTimeToLive…}. Pure.
+ */
 public final class LeaseMessages {
     private LeaseMessages() {}
 

@@ -4,7 +4,10 @@ package org.kvorum.transport.net;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Computes the pause before the next attempt: first etcd's 100 ms, then doubled each time up to a limit below an election timeout, plus a random part. */
+/**
+ * Computes the pause before the next attempt: first etcd's 100 ms, then doubled each time up to a limit below an
+ * election timeout, plus a random part.
+ */
 public final class PeerBackoff {
     private static final long FIRST_MILLIS = 100;
     private static final long MAX_MILLIS = 800;

@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import org.kvorum.sockets.Sockets;
 
 /**
- * The single event loop of all connections of a transport, so that the transport needs no locks. It never blocks: other threads resolve names and access files.
+ * The single event loop of all connections of a transport, so that the transport needs no locks. It never blocks: other
+ * threads resolve names and access files.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class PeerLoop implements AutoCloseable {
@@ -76,7 +77,10 @@ public final class PeerLoop implements AutoCloseable {
         run(task, () -> {});
     }
 
-    /** Runs a task like {@link #run(Runnable)}. After the loop has ended, runs {@code otherwise} on the caller's thread instead. */
+    /**
+     * Runs a task like {@link #run(Runnable)}. After the loop has ended, runs {@code otherwise} on the caller's thread
+     * instead.
+     */
     public void run(Runnable task, Runnable otherwise) {
         if (loop.inEventLoop()) {
             task.run();

@@ -94,8 +94,9 @@ public final class PeerSecurity implements AutoCloseable {
     }
 
     /**
-     * Returns the address from which this member connects to peers, {@code null} if the system selects it. Peers compare it with the addresses in this member's
-     * certificate. It is the first advertised one, if the feature gate {@code SetMemberLocalAddr} is on.
+     * Returns the address from which this member connects to peers, {@code null} if the system selects it. Peers
+     * compare it with the addresses in this member's certificate. It is the first advertised one, if the feature gate
+     * {@code SetMemberLocalAddr} is on.
      */
     @Nullable
     InetAddress localAddress() {

@@ -17,7 +17,8 @@ public record PeerUrl(String text, boolean secure, boolean unix, String host, in
     /**
      * Parses a URL.
      *
-     * @throws IllegalArgumentException if it is not of the form {@code http://host:port}, {@code https://host:port}, {@code unix://file} or {@code unixs://file}
+     * @throws IllegalArgumentException if it is not of the form {@code http://host:port}, {@code https://host:port},
+     *     {@code unix://file} or {@code unixs://file}
      */
     public static PeerUrl parse(String given) {
         try {

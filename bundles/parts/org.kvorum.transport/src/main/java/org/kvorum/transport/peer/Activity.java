@@ -6,7 +6,10 @@ import org.kvorum.api.env.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tracks whether a peer is active: from the first success after a failure until the next failure. Changed on the loop, read on any thread. */
+/**
+ * Tracks whether a peer is active: from the first success after a failure until the next failure. Changed on the loop,
+ * read on any thread.
+ */
 public final class Activity {
     private static final Logger LOG = LoggerFactory.getLogger(Activity.class);
 

@@ -35,7 +35,10 @@ final class Prober {
         this.urls = urls;
     }
 
-    /** Sends the first probe early. Its code is slow the first time, and would stop the consensus while clients are served. */
+    /**
+     * Sends the first probe early. Its code is slow the first time, and would stop the consensus while clients are
+     * served.
+     */
     void probeIfNew() {
         if (!asked) {
             probe();

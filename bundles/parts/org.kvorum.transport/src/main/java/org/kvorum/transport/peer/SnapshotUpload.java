@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a snapshot to a peer, in one request with the message and the database. The file loop reads one piece at a time, only when the connection has room. So
- * a database of any size needs little memory.
+ * Sends a snapshot to a peer, in one request with the message and the database. The file loop reads one piece at a
+ * time, only when the connection has room. So a database of any size needs little memory.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class SnapshotUpload {

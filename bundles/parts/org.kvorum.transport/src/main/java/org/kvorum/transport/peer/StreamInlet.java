@@ -35,7 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** The reading end of a stream: a request to the peer with an endless response. It reconnects after each failure, until it is closed. */
+/**
+ * The reading end of a stream: a request to the peer with an endless response. It reconnects after each failure, until
+ * it is closed.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class StreamInlet {
     private static final Logger LOG = LoggerFactory.getLogger(StreamInlet.class);
@@ -53,10 +56,13 @@ final class StreamInlet {
     private boolean closed;
     private boolean up;
     /**
-     * Whether the last attempt was successful, but its stream has ended since then. The next attempt starts at once, to find out whether the peer has stopped.
+     * Whether the last attempt was successful, but its stream has ended since then. The next attempt starts at once, to
+     * find out whether the peer has stopped.
      */
     private boolean wasUp;
-    /** Whether data has arrived since the last immediate reconnect. If not, the next attempt waits like after a failure. */
+    /**
+     * Whether data has arrived since the last immediate reconnect. If not, the next attempt waits like after a failure.
+     */
     private boolean fruitful = true;
     /** The last logged refusal. It is logged only once, because further attempts usually get the same one. */
     private String toldRefusal = "";

@@ -17,9 +17,11 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The writing end of a stream: the response body of a request from the peer. If the connection has no room, messages wait in a bounded queue.
+ * The writing end of a stream: the response body of a request from the peer. If the connection has no room, messages
+ * wait in a bounded queue.
  *
- * <p>Small messages between two flushes are sent in one chunk of HTTP/1.1. The chunk is a single buffer, where Netty's encoder would write three.
+ * <p>Small messages between two flushes are sent in one chunk of HTTP/1.1. The chunk is a single buffer, where Netty's
+ * encoder would write three.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class StreamOutlet {
@@ -60,7 +62,10 @@ public final class StreamOutlet {
         this.activity = activity;
     }
 
-    /** Uses this connection from now on. Its response head must be written already, and its HTTP encoder removed. Closes the previous connection; queued messages go to the new one. */
+    /**
+     * Uses this connection from now on. Its response head must be written already, and its HTTP encoder removed. Closes
+     * the previous connection; queued messages go to the new one.
+     */
     public void attach(Channel channel) {
         var before = attachment;
         var attached = new Attachment(channel, kind.newEncoder());

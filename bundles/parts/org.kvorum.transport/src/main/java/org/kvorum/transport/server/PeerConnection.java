@@ -30,7 +30,9 @@ import org.kvorum.transport.peer.StreamOutlet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection to the peer port. It has requests one after the other, or a single one that is answered with a stream. */
+/**
+ * A connection to the peer port. It has requests one after the other, or a single one that is answered with a stream.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class PeerConnection extends SimpleChannelInboundHandler<Object> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
@@ -152,7 +154,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
             }
         }
 
-        /** Returns {@code false} if there is not enough memory. Large bodies leave room for small ones, and for clients. */
+        /**
+         * Returns {@code false} if there is not enough memory. Large bodies leave room for small ones, and for clients.
+         */
         private boolean count(int bytes) {
             long limit = bytes <= SMALL_BYTES ? memory.bytesMax() : memory.bytesMax() / 4 * 3;
             if (!memory.take(bytes - bodyBytes, bytes <= bodyBytes ? Long.MAX_VALUE : limit)) {

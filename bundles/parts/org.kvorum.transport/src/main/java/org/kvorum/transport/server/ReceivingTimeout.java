@@ -5,7 +5,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.concurrent.TimeUnit;
 
-/** Closes a connection on which nothing arrives. Ignores the time in which the connection is not read, because earlier data waits for the disk. */
+/**
+ * Closes a connection on which nothing arrives. Ignores the time in which the connection is not read, because earlier
+ * data waits for the disk.
+ */
 final class ReceivingTimeout extends ReadTimeoutHandler {
     ReceivingTimeout(long seconds) {
         super(seconds, TimeUnit.SECONDS);

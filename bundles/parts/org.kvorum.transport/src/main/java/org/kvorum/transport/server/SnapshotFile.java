@@ -14,12 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a received database to a temporary file, which gets its final name only when it is complete and synced. File loop only. {@link #commit} reports the
- * first failure.
+ * Writes a received database to a temporary file, which gets its final name only when it is complete and synced. File
+ * loop only. {@link #commit} reports the first failure.
  */
 public final class SnapshotFile {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
-    /** Syncs after this many bytes. A single sync at the end could take longer than the five seconds that the sender waits for the answer. */
+    /**
+     * Syncs after this many bytes. A single sync at the end could take longer than the five seconds that the sender
+     * waits for the answer.
+     */
     private static final long SYNC_BYTES = 16 << 20;
 
     private static final String TEMPORARY_PREFIX = "tmp";

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives a snapshot: a length of eight bytes, the message, and the database up to the end of the body. The file loop writes the database to a file. The
- * connection is not read while too much data waits for the disk.
+ * Receives a snapshot: a length of eight bytes, the message, and the database up to the end of the body. The file loop
+ * writes the database to a file. The connection is not read while too much data waits for the disk.
  */
 final class SnapshotReceiver implements RequestBody {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);

@@ -9,6 +9,9 @@ public enum Access {
     USERS,
     /** Users with the role {@code root}. */
     ROOT,
-    /** Depends on the keys of the request. A method with this access passes its caller to the member, which admits the request. */
+    /**
+     * Depends on the keys of the request. A method with this access passes its caller to the member, which admits the
+     * request.
+     */
     CHECKED_BY_METHOD
 }

@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * The settings of logins.
  *
- * @param tokens the name of a {@link TokenProvider}, followed by its options: {@code jwt,sign-method=RS256,priv-key=FILE}
+ * @param tokens the name of a {@link TokenProvider}, followed by its options:
+ *     {@code jwt,sign-method=RS256,priv-key=FILE}
  * @param tokenTtl how long an unused simple token is valid
  * @param bcryptCost the binary logarithm of the number of hash rounds for new passwords
  */

@@ -11,10 +11,12 @@ import org.kvorum.command.Permission;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The users and roles of a cluster, and the logins of a member. {@link #apply} and {@link #restore} are called on the apply loop; all other methods are thread-safe.
- * Only {@link #checkPassword}, {@link #hash} and {@link #issue} may take long.
+ * The users and roles of a cluster, and the logins of a member. {@link #apply} and {@link #restore} are called on the
+ * apply loop; all other methods are thread-safe. Only {@link #checkPassword}, {@link #hash} and {@link #issue} may take
+ * long.
  *
- * <p>A check returns the reason to refuse the caller, or {@code null}. While authentication is disabled, it always returns {@code null}.
+ * <p>A check returns the reason to refuse the caller, or {@code null}. While authentication is disabled, it always
+ * returns {@code null}.
  */
 @ProviderType
 public interface AuthStore extends AutoCloseable {
@@ -46,7 +48,10 @@ public interface AuthStore extends AutoCloseable {
 
     // ------------------------------------------------------------ checks
 
-    /** Checks that the caller has not logged in before the last change of its password. The answer may differ between members, so it must not decide how an entry is applied. */
+    /**
+     * Checks that the caller has not logged in before the last change of its password. The answer may differ between
+     * members, so it must not decide how an entry is applied.
+     */
     @Nullable
     ErrorCode checkLogin(Caller caller);
 
@@ -75,7 +80,8 @@ public interface AuthStore extends AutoCloseable {
      * Identifies a client. A token takes precedence over a certificate.
      *
      * @param token the presented token; empty if there is none
-     * @param commonName the common name of the verified client certificate; empty if there is none, or if it must not identify users
+     * @param commonName the common name of the verified client certificate; empty if there is none, or if it must not
+     *     identify users
      */
     Caller identify(String token, String commonName);
 

@@ -10,7 +10,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /** Opens the users and roles of members. */
 @ProviderType
 public interface AuthStoreFactory {
-    /** Returns a factory whose members select one of these kinds of tokens. The list may change; it is read when a kind is needed that was not there before. */
+    /**
+     * Returns a factory whose members select one of these kinds of tokens. The list may change; it is read when a kind
+     * is needed that was not there before.
+     */
     AuthStoreFactory with(Supplier<List<TokenProvider>> providers);
 
     /**

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * One call of a client over a network. It may consist of several requests to the member, as a lock does. They count as one for the limits of rates, and the audit log shows
- * them under the method of the call. Thread-safe.
+ * One call of a client over a network. It may consist of several requests to the member, as a lock does. They count as
+ * one for the limits of rates, and the audit log shows them under the method of the call. Thread-safe.
  */
 public final class Call {
     private final String method;

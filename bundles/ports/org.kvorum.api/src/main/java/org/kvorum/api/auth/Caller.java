@@ -4,8 +4,8 @@ package org.kvorum.api.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origin of a request. Every request to a member names its caller, and there is no default. The permissions of callers are checked only while authentication is
- * enabled.
+ * The origin of a request. Every request to a member names its caller, and there is no default. The permissions of
+ * callers are checked only while authentication is enabled.
  *
  * @param kind how the caller was identified
  * @param username the user; empty unless the kind is {@link Kind#USER}, and for a certificate without a common name
@@ -50,7 +50,10 @@ public record Caller(
         return new Caller(kind, username, authRevision, token, next);
     }
 
-    /** Returns the name of the client for limits and logs: its user, or else the common name of its certificate; may be empty. */
+    /**
+     * Returns the name of the client for limits and logs: its user, or else the common name of its certificate; may be
+     * empty.
+     */
     public String clientName() {
         return username.isEmpty() && call != null ? call.certificateName() : username;
     }

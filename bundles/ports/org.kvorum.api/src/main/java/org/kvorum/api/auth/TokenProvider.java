@@ -6,7 +6,10 @@ import java.util.Map;
 import org.kvorum.api.env.Environment;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A kind of token for users who have logged in. A bundle registers it as a service; {@code --auth-token} selects one by its name. Thread-safe. */
+/**
+ * A kind of token for users who have logged in. A bundle registers it as a service; {@code --auth-token} selects one by
+ * its name. Thread-safe.
+ */
 @ConsumerType
 public interface TokenProvider {
     /** Returns the name, such as {@code simple}. */

@@ -5,8 +5,9 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Issues and verifies the tokens of one member. A token is valid on all members: either it proves that itself by a signature, or every member registers it when it
- * applies the login. Thread-safe; {@link #verify} and {@link #register} must not block.
+ * Issues and verifies the tokens of one member. A token is valid on all members: either it proves that itself by a
+ * signature, or every member registers it when it applies the login. Thread-safe; {@link #verify} and {@link #register}
+ * must not block.
  */
 @ConsumerType
 public interface Tokens extends AutoCloseable {
@@ -37,7 +38,9 @@ public interface Tokens extends AutoCloseable {
         return true;
     }
 
-    /** Returns the token of a login. Called only on the member where the user has logged in, on a thread that may block. */
+    /**
+     * Returns the token of a login. Called only on the member where the user has logged in, on a thread that may block.
+     */
     String issue(String username, long authRevision, String seed, long index);
 
     /** Returns whether the token can be verified now. If not, this member may not have applied its login yet. */

@@ -15,8 +15,8 @@ public interface HeldLease extends AutoCloseable {
     Duration ttl();
 
     /**
-     * Returns a future that completes when the lease is lost: another client revoked it, or renewals failed for so long that it may have expired. Never
-     * completes if the lease is closed first.
+     * Returns a future that completes when the lease is lost: another client revoked it, or renewals failed for so long
+     * that it may have expired. Never completes if the lease is closed first.
      */
     CompletableFuture<Void> lost();
 

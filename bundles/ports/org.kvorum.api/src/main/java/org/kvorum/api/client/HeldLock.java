@@ -6,8 +6,9 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A lock that this client holds. Like every lock kept in a store it can be lost without the holder noticing at once. Therefore guard each write in its own
- * transaction with {@code Condition.number(lock.key(), CREATE_REVISION, EQUAL, lock.revision())}. Thread-safe.
+ * A lock that this client holds. Like every lock kept in a store it can be lost without the holder noticing at once.
+ * Therefore guard each write in its own transaction with {@code Condition.number(lock.key(), CREATE_REVISION, EQUAL,
+ * lock.revision())}. Thread-safe.
  */
 @ProviderType
 public interface HeldLock extends AutoCloseable {
@@ -17,7 +18,10 @@ public interface HeldLock extends AutoCloseable {
     /** Returns the revision that created the key. It grows with every new holder, so it serves as a fencing token. */
     long revision();
 
-    /** Returns a future that completes when the lock is lost; see {@link HeldLease#lost()}. Never completes if the lock is released first. */
+    /**
+     * Returns a future that completes when the lock is lost; see {@link HeldLease#lost()}. Never completes if the lock
+     * is released first.
+     */
     CompletableFuture<Void> lost();
 
     /** Releases the lock; completes when the next client can take it. */

@@ -10,7 +10,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The keys of a cluster, accessed through one of its members. Thread-safe; see the package for errors and threads. */
 @ProviderType
 public interface KeyValue {
-    /** Service property of all client services: the id of the cluster, a {@code Long}. Revisions of different clusters cannot be compared. */
+    /**
+     * Service property of all client services: the id of the cluster, a {@code Long}. Revisions of different clusters
+     * cannot be compared.
+     */
     String CLUSTER_ID = "kvorum.cluster.id";
 
     /** Reads keys. */

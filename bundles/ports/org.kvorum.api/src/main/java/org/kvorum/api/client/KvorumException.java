@@ -49,8 +49,8 @@ public final class KvorumException extends RuntimeException {
     }
 
     /**
-     * Returns whether the same request may succeed later. If {@link #isIndeterminate()} is also true, a repeated write may be applied twice: guard it with a
-     * {@link Condition}.
+     * Returns whether the same request may succeed later. If {@link #isIndeterminate()} is also true, a repeated write
+     * may be applied twice: guard it with a {@link Condition}.
      */
     public boolean isRetryable() {
         return REFUSED_FOR_NOW.contains(code) || isIndeterminate();

@@ -8,8 +8,9 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Exclusive locks for the whole cluster, granted in the order of the requests. They follow etcd's recipe, so {@code etcdctl lock} and {@code v3lockpb.Lock}
- * wait in the same queue. Cancelling an incomplete future leaves the queue. Thread-safe.
+ * Exclusive locks for the whole cluster, granted in the order of the requests. They follow etcd's recipe, so
+ * {@code etcdctl lock} and {@code v3lockpb.Lock} wait in the same queue. Cancelling an incomplete future leaves the
+ * queue. Thread-safe.
  */
 @ProviderType
 public interface Locks {
@@ -26,8 +27,8 @@ public interface Locks {
     }
 
     /**
-     * Waits for the lock with an existing lease, which stays open when the lock is released. A lease has one place in the queue: if it already holds the
-     * lock, this completes at once.
+     * Waits for the lock with an existing lease, which stays open when the lock is released. A lease has one place in
+     * the queue: if it already holds the lock, this completes at once.
      */
     CompletableFuture<HeldLock> lock(Bytes name, HeldLease lease);
 

@@ -17,8 +17,8 @@ import org.kvorum.raft.Entry;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The members of the cluster, as applied so far. {@link #validate} and the {@code apply} methods are called on the apply loop and write to the backend; the
- * other methods are thread-safe.
+ * The members of the cluster, as applied so far. {@link #validate} and the {@code apply} methods are called on the
+ * apply loop and write to the backend; the other methods are thread-safe.
  */
 @ProviderType
 public interface Membership {
@@ -52,8 +52,8 @@ public interface Membership {
     Bytes legacyStore();
 
     /**
-     * Restores the members from the JSON form of a snapshot. The database of a member up to etcd 3.5 may be outdated there. Changes nothing from cluster
-     * version 3.6 on. Called on the apply loop.
+     * Restores the members from the JSON form of a snapshot. The database of a member up to etcd 3.5 may be outdated
+     * there. Changes nothing from cluster version 3.6 on. Called on the apply loop.
      *
      * @param legacyStore the JSON from the snapshot, may be empty
      * @throws IllegalArgumentException if it is malformed
@@ -61,17 +61,19 @@ public interface Membership {
     void restoreLegacy(Bytes legacyStore);
 
     /**
-     * Corrects the members, and a missing cluster version, from the snapshot file and the log, which etcd up to 3.5 trusts instead of its database. Called before
-     * entries are applied.
+     * Corrects the members, and a missing cluster version, from the snapshot file and the log, which etcd up to 3.5
+     * trusts instead of its database. Called before entries are applied.
      *
      * @param legacyStore the JSON from the snapshot before the entries; empty at the start of the log
-     * @param applied the entries after it that the backend contains, or at least those that change members or the version
+     * @param applied the entries after it that the backend contains, or at least those that change members or the
+     *     version
      * @throws IllegalArgumentException if the JSON is malformed
      */
     void recoverLegacy(Bytes legacyStore, List<Entry> applied);
 
     /**
-     * Returns the path of a key, user or role in the JSON form of a snapshot; empty if it has only the members and the version.
+     * Returns the path of a key, user or role in the JSON form of a snapshot; empty if it has only the members and the
+     * version.
      *
      * @param legacyStore may be empty
      * @throws IllegalArgumentException if it is malformed
@@ -93,6 +95,9 @@ public interface Membership {
     /** Applies the start or the end of a downgrade job. */
     void apply(DowngradeInfoSet downgrade);
 
-    /** Applies a request in the form of etcd 3.5, if it sets a member's attributes or the cluster version; ignores all others. */
+    /**
+     * Applies a request in the form of etcd 3.5, if it sets a member's attributes or the cluster version; ignores all
+     * others.
+     */
     void apply(LegacyRequest request);
 }

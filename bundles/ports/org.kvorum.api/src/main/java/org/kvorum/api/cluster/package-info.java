@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The members of the cluster and the cluster version. Implemented by {@code org.kvorum.cluster}, called by the member: changes on the apply loop, reads on
- * any thread; nothing blocks.
+ * The members of the cluster and the cluster version. Implemented by {@code org.kvorum.cluster}, called by the member:
+ * changes on the apply loop, reads on any thread; nothing blocks.
  */
 @Export
 @Version("1.0.0")

@@ -2,8 +2,8 @@
 package org.kvorum.api.discovery;
 
 /**
- * The founders of a cluster. All founders must find the same URLs and the same token, because the ids are derived from them. Names may differ, because each
- * member publishes its own later.
+ * The founders of a cluster. All founders must find the same URLs and the same token, because the ids are derived from
+ * them. Names may differ, because each member publishes its own later.
  *
  * @param initialCluster names and peer URLs in the form of {@code --initial-cluster}, including those of this member
  * @param token the cluster token, in place of {@code --initial-cluster-token}

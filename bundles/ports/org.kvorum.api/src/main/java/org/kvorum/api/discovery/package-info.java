@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Discovery: how a member finds the other founders when it starts for the first time. Implemented by the {@code org.kvorum.discovery.*} bundles, one for each
- * mode, and by plugins; called once by the member, before it has a log.
+ * Discovery: how a member finds the other founders when it starts for the first time. Implemented by the
+ * {@code org.kvorum.discovery.*} bundles, one for each mode, and by plugins; called once by the member, before it has a
+ * log.
  */
 @Export
 @Version("1.0.0")

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The file operations that a log needs, and no others, so that the simulator can lose and tear writes. Thread-safe; every call may block. */
+/**
+ * The file operations that a log needs, and no others, so that the simulator can lose and tear writes. Thread-safe;
+ * every call may block.
+ */
 @ProviderType
 public interface Disk {
     /** Returns whether the path names a file or directory. */
@@ -24,13 +27,19 @@ public interface Disk {
     /** Opens a file to read and write it, creating it with mode 0600 if it is missing. */
     DiskFile openForWriting(Path file) throws IOException;
 
-    /** Renames a file or directory atomically, replacing a file of the new name. Durable only after {@link #syncDirectory}. */
+    /**
+     * Renames a file or directory atomically, replacing a file of the new name. Durable only after
+     * {@link #syncDirectory}.
+     */
     void rename(Path from, Path to) throws IOException;
 
     /** Deletes a file, or an empty directory; nothing happens if it is missing. */
     void delete(Path path) throws IOException;
 
-    /** Returns whether the content of a file has no other name: the path is not a symbolic link, and there is no other hard link. {@code false} if unknown. */
+    /**
+     * Returns whether the content of a file has no other name: the path is not a symbolic link, and there is no other
+     * hard link. {@code false} if unknown.
+     */
     boolean isOnlyName(Path file) throws IOException;
 
     /** Makes creations, renames and deletions in the directory durable. */

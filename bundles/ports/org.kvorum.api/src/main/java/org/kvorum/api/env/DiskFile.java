@@ -9,7 +9,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /** An open file. One thread at a time may change it; others may read it meanwhile. Interrupts have no effect. */
 @ProviderType
 public interface DiskFile extends Closeable {
-    /** Reads into the buffer from the position of the file; returns the number of bytes read, -1 at the end of the file. */
+    /**
+     * Reads into the buffer from the position of the file; returns the number of bytes read, -1 at the end of the file.
+     */
     int read(ByteBuffer target, long position) throws IOException;
 
     /** Writes all that remains in the buffer at the position of the file. Durable only after {@link #sync}. */

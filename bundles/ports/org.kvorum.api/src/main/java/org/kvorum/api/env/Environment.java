@@ -24,7 +24,10 @@ public interface Environment {
     /** Returns the budget for the heap; the same for all members of a process. */
     MemoryBudget memory();
 
-    /** Returns whether enough file descriptors are free to keep a connection that was just accepted. Fast enough for event loops. */
+    /**
+     * Returns whether enough file descriptors are free to keep a connection that was just accepted. Fast enough for
+     * event loops.
+     */
     boolean admits(Origin origin);
 
     /** Returns the number of processors that this process may use. */

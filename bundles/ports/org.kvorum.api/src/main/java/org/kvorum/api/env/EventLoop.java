@@ -8,7 +8,8 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Runs tasks one at a time, in the order in which they were submitted. State that only one loop uses needs no lock.
  *
- * <p>An exception or {@link AssertionError} thrown by a task is a broken invariant: the loop reports it to its failure handler and runs no more tasks.
+ * <p>An exception or {@link AssertionError} thrown by a task is a broken invariant: the loop reports it to its failure
+ * handler and runs no more tasks.
  */
 @ProviderType
 public interface EventLoop extends Executor, AutoCloseable {
@@ -22,7 +23,10 @@ public interface EventLoop extends Executor, AutoCloseable {
     /** Enqueues a task after the delay. Thread-safe. */
     Cancellable schedule(Duration delay, Runnable task);
 
-    /** Runs the tasks that are already enqueued, then stops the loop and returns. Must not be called on the loop itself (deadlock). */
+    /**
+     * Runs the tasks that are already enqueued, then stops the loop and returns. Must not be called on the loop itself
+     * (deadlock).
+     */
     @Override
     void close();
 }

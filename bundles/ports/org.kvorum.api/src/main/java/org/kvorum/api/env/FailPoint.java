@@ -5,9 +5,11 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * The places where a test driver can stop, delay or fail a running member. Names and moments are those of etcd, so that its drivers work.
+ * The places where a test driver can stop, delay or fail a running member. Names and moments are those of etcd, so that
+ * its drivers work.
  *
- * <p>Without a {@link Driver}, which only the launcher installs, they cost nothing measurable. They belong to the process, not to a member. Thread-safe.
+ * <p>Without a {@link Driver}, which only the launcher installs, they cost nothing measurable. They belong to the
+ * process, not to a member. Thread-safe.
  */
 public enum FailPoint {
     RAFT_BEFORE_LEADER_SEND("raftBeforeLeaderSend"),

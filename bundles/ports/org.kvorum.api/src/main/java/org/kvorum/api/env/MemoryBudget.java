@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Divides the heap of a process into {@linkplain Share shares}, which all its members use together. Everything that grows with the data or with the requests of
- * clients takes its limit from here. Thread-safe; never blocks.
+ * Divides the heap of a process into {@linkplain Share shares}, which all its members use together. Everything that
+ * grows with the data or with the requests of clients takes its limit from here. Thread-safe; never blocks.
  */
 public final class MemoryBudget {
     private static final long MIB = 1L << 20;
@@ -36,9 +36,15 @@ public final class MemoryBudget {
         WATCH_EVENTS(64, 24 * MIB),
         /** Older changes that are read for watchers that catch up. */
         WATCH_HISTORY(64, 16 * MIB),
-        /** Never given out: for the program itself, for short-lived copies, and for the garbage collector. A small heap needs a larger part. */
+        /**
+         * Never given out: for the program itself, for short-lived copies, and for the garbage collector. A small heap
+         * needs a larger part.
+         */
         RESERVE(12, Long.MAX_VALUE),
-        /** Keys, their revisions and leases, and the records of a storage engine in memory. It gets the rest of the heap. */
+        /**
+         * Keys, their revisions and leases, and the records of a storage engine in memory. It gets the rest of the
+         * heap.
+         */
         DATA(1, Long.MAX_VALUE);
 
         private final int divisor;

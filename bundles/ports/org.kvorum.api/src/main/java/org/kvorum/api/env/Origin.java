@@ -7,8 +7,8 @@ public enum Origin {
     CLIENT(150),
 
     /**
-     * Another member, an operator or a health check. They may use descriptors that clients may not, so they still connect when clients have taken all of
-     * theirs.
+     * Another member, an operator or a health check. They may use descriptors that clients may not, so they still
+     * connect when clients have taken all of theirs.
      */
     OPERATION(100);
 

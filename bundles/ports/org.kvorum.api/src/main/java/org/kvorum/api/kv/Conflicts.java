@@ -13,11 +13,13 @@ import org.kvorum.command.RequestOp;
 /**
  * Checks one branch of a transaction: it must not put a key twice, nor put a key that it also deletes.
  *
- * <p>The operations are visited in etcd's order: first the deletes of a level, then its nested transactions, then its puts. A put conflicts with the operations
- * before it, so it does not see a delete in a later nested transaction. It does not see the other branch of a transaction either, because only one of them runs.
+ * <p>The operations are visited in etcd's order: first the deletes of a level, then its nested transactions, then its
+ * puts. A put conflicts with the operations before it, so it does not see a delete in a later nested transaction. It
+ * does not see the other branch of a transaction either, because only one of them runs.
  *
- * <p>Each operation blocks an interval of the sorted keys of all puts, and a Fenwick tree counts how often each key is blocked. The smaller branch of a nested
- * transaction is visited first, and unblocked while the larger one is visited. So n operations take at most n log² n steps, however they are nested.
+ * <p>Each operation blocks an interval of the sorted keys of all puts, and a Fenwick tree counts how often each key is
+ * blocked. The smaller branch of a nested transaction is visited first, and unblocked while the larger one is visited.
+ * So n operations take at most n log² n steps, however they are nested.
  */
 final class Conflicts {
     private final List<Bytes> keys = new ArrayList<>();

@@ -9,7 +9,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 @FunctionalInterface
 public interface KvListener {
     /**
-     * Called by {@link KvStore#publish()} on the apply loop, once for each revision, after readers can see it. Must not block.
+     * Called by {@link KvStore#publish()} on the apply loop, once for each revision, after readers can see it. Must not
+     * block.
      *
      * @param revision the revision
      * @param events its changes, in order; never empty

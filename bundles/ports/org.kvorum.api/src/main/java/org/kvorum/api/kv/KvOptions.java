@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * @param compactionBatchLimit how many revisions one slice of a compaction checks
  * @param compactionSleepInterval the pause between slices
- * @param indexBytesMax the maximum size of the index while it is read from the backend; the store refuses to open before the heap is full
+ * @param indexBytesMax the maximum size of the index while it is read from the backend; the store refuses to open
+ *     before the heap is full
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written
  * @param historyBytesMax the size of one part of the history; the part ends with the revision that reaches it
  * @param txnAnswerBytesMax the memory for the results of a transaction, above which it gets no further ones

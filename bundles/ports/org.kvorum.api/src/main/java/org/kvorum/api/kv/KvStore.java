@@ -15,9 +15,10 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * The key-value store with all revisions since the last compaction.
  *
- * <p>Writes ({@link #put}, {@link #deleteRange}, {@link #txn}, {@link #deleteKeys}, {@link #compact}, {@link #publish}) are called on the apply loop only,
- * with requests that the edge has validated. A write sees all earlier writes. Readers and listeners see them only after {@link #publish()}, which the apply
- * loop calls after each batch of entries and before it answers any of them. Reads are thread-safe, see the last published state and never wait for a writer;
+ * <p>Writes ({@link #put}, {@link #deleteRange}, {@link #txn}, {@link #deleteKeys}, {@link #compact}, {@link #publish})
+ * are called on the apply loop only, with requests that the edge has validated. A write sees all earlier writes.
+ * Readers and listeners see them only after {@link #publish()}, which the apply loop calls after each batch of entries
+ * and before it answers any of them. Reads are thread-safe, see the last published state and never wait for a writer;
  * they may read the disk.
  */
 @ProviderType
@@ -28,7 +29,10 @@ public interface KvStore extends AutoCloseable {
     /** Returns the compact revision, -1 if never compacted. */
     long compactRevision();
 
-    /** Reads an interval, with all of etcd's options. Returns {@code Compacted} also if a compaction removes the revision during the read. */
+    /**
+     * Reads an interval, with all of etcd's options. Returns {@code Compacted} also if a compaction removes the
+     * revision during the read.
+     */
     RangeResult range(RangeRequest request);
 
     /** Estimates how many keys the request must visit. Cheap; used to decide whether an event loop may answer it. */
@@ -37,7 +41,10 @@ public interface KvStore extends AutoCloseable {
     /** Runs a transaction that only reads. */
     WriteResult readTxn(TxnRequest request);
 
-    /** Returns the encoded pair of the key at the revision; {@code null} if the key did not exist or the revision is compacted. */
+    /**
+     * Returns the encoded pair of the key at the revision; {@code null} if the key did not exist or the revision is
+     * compacted.
+     */
     @Nullable
     Bytes valueAt(Bytes key, long revision);
 
@@ -58,7 +65,10 @@ public interface KvStore extends AutoCloseable {
      */
     WriteResult txn(TxnRequest request, boolean wantReads);
 
-    /** Deletes keys in the given order as one revision, when a lease ends. Creates no revision if none of the keys exists. */
+    /**
+     * Deletes keys in the given order as one revision, when a lease ends. Creates no revision if none of the keys
+     * exists.
+     */
     WriteResult deleteKeys(List<Bytes> keys);
 
     /** Makes revisions below this one unreadable and starts to delete them in slices. */
@@ -68,31 +78,40 @@ public interface KvStore extends AutoCloseable {
     void publish();
 
     /**
-     * Returns whether compacted revisions are still in the index. Every {@link #publish()} removes a few of them; if there are no writes, the apply loop
-     * calls it just for that.
+     * Returns whether compacted revisions are still in the index. Every {@link #publish()} removes a few of them; if
+     * there are no writes, the apply loop calls it just for that.
      */
     boolean isCompactingIndex();
 
-    /** Adds a listener. Thread-safe. The listener may miss revisions that are published during this call, so compare with {@link #revision()} afterwards. */
+    /**
+     * Adds a listener. Thread-safe. The listener may miss revisions that are published during this call, so compare
+     * with {@link #revision()} afterwards.
+     */
     void addListener(KvListener listener);
 
-    /** Removes a listener. Thread-safe. Waits for a running call of the listener; no call follows after this returns. */
+    /**
+     * Removes a listener. Thread-safe. Waits for a running call of the listener; no call follows after this returns.
+     */
     void removeListener(KvListener listener);
 
     /**
-     * Returns the changes of the revisions from {@code fromRevision} to {@code toRevision} (inclusive, both published), oldest first. Returns only complete
-     * revisions, and stops after about {@code eventsMax} changes, or earlier if they are large. Empty if {@code fromRevision} is above {@code toRevision}.
+     * Returns the changes of the revisions from {@code fromRevision} to {@code toRevision} (inclusive, both published),
+     * oldest first. Returns only complete revisions, and stops after about {@code eventsMax} changes, or earlier if
+     * they are large. Empty if {@code fromRevision} is above {@code toRevision}.
      *
      * @throws CompactedException if {@code fromRevision} is below the compact revision
      */
     History history(long fromRevision, long toRevision, int eventsMax);
 
-    /** Computes etcd's HashKV up to the revision; 0 for the current one. Reads all records, which takes seconds for a large store. */
+    /**
+     * Computes etcd's HashKV up to the revision; 0 for the current one. Reads all records, which takes seconds for a
+     * large store.
+     */
     KvHash hashKv(long revision);
 
     /**
-     * Returns the hashes that the latest compactions have computed, oldest first. {@link #hashKv} returns the same value for the revision of such a compaction, although
-     * its records are deleted.
+     * Returns the hashes that the latest compactions have computed, oldest first. {@link #hashKv} returns the same
+     * value for the revision of such a compaction, although its records are deleted.
      */
     List<KvHash.Value> compactionHashes();
 
@@ -102,14 +121,15 @@ public interface KvStore extends AutoCloseable {
     /**
      * Builds the index of a state that will replace the current one. Blocks. Thread-safe.
      *
-     * @throws org.kvorum.api.storage.StorageException if both indexes together would exceed {@link KvOptions#indexBytesMax}
+     * @throws org.kvorum.api.storage.StorageException if both indexes together would exceed
+     *     {@link KvOptions#indexBytesMax}
      */
     Successor prepare(StoreView view);
 
     /**
-     * Replaces the state by a later one of the same history. Readers see either the old or the new state. Listeners receive only the last revision with its
-     * changes, as if they had missed the ones before. An unfinished compaction of the new state continues. Called on the apply loop, when all writes are
-     * published.
+     * Replaces the state by a later one of the same history. Readers see either the old or the new state. Listeners
+     * receive only the last revision with its changes, as if they had missed the ones before. An unfinished compaction
+     * of the new state continues. Called on the apply loop, when all writes are published.
      *
      * @param switchOver replaces the state of the backend and of the leases too; called once
      */
@@ -118,13 +138,22 @@ public interface KvStore extends AutoCloseable {
     /** Returns the number of existing keys at the published revision. */
     long keys();
 
-    /** Returns the number and size of the existing keys of an interval at the published revision. Fast for any number of keys. */
+    /**
+     * Returns the number and size of the existing keys of an interval at the published revision. Fast for any number of
+     * keys.
+     */
     KeyUsage usage(KeyRange range);
 
-    /** The heap that the deletion of one key needs until it is in the storage engine, approximately. {@link #indexBytes} includes what long keys need beyond this. */
+    /**
+     * The heap that the deletion of one key needs until it is in the storage engine, approximately. {@link #indexBytes}
+     * includes what long keys need beyond this.
+     */
     int DELETION_BYTES = 512;
 
-    /** Estimates the heap size of the index, with old revisions and with room to delete its long keys, at the last {@link #publish()}. Thread-safe. */
+    /**
+     * Estimates the heap size of the index, with old revisions and with room to delete its long keys, at the last
+     * {@link #publish()}. Thread-safe.
+     */
     long indexBytes();
 
     /** Stops background work. The backend stays open. */

@@ -16,7 +16,8 @@ public interface KvStoreFactory {
     }
 
     /**
-     * Opens the store on a backend. Builds the index, reports every attached key to {@code leases}, and continues an interrupted compaction.
+     * Opens the store on a backend. Builds the index, reports every attached key to {@code leases}, and continues an
+     * interrupted compaction.
      *
      * @param backgroundLoop runs the slices of compactions; may block; the caller owns it and closes it after the store
      */

@@ -14,7 +14,8 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * Validates requests before the member receives them, with etcd's rules. Each check returns the reason to refuse the request, or {@code null}. Thread-safe.
+ * Validates requests before the member receives them, with etcd's rules. Each check returns the reason to refuse the
+ * request, or {@code null}. Thread-safe.
  */
 public final class RequestChecks {
     private static final int SORT_ORDER_MAX = 2;
@@ -28,8 +29,8 @@ public final class RequestChecks {
     }
 
     /**
-     * Checks a command before it enters the log, whatever path it has taken: every member, also an etcd, must be able to apply it. The limit of operations is
-     * not checked, because it is a setting of each path.
+     * Checks a command before it enters the log, whatever path it has taken: every member, also an etcd, must be able
+     * to apply it. The limit of operations is not checked, because it is a setting of each path.
      */
     public static @Nullable ErrorCode replicable(Command command) {
         if (command instanceof PutRequest put) {

@@ -6,10 +6,11 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The encoded pairs of a large answer. They stay in the store and are read in pieces during the iteration, so an answer of any size needs little memory.
+ * The encoded pairs of a large answer. They stay in the store and are read in pieces during the iteration, so an answer
+ * of any size needs little memory.
  *
- * <p>Iterate once, on one thread; reading blocks. A compaction waits for the end of the iteration or for {@link #release()}, but only for a limited time.
- * After that, a deleted pair causes a {@link CompactedException}.
+ * <p>Iterate once, on one thread; reading blocks. A compaction waits for the end of the iteration or for
+ * {@link #release()}, but only for a limited time. After that, a deleted pair causes a {@link CompactedException}.
  */
 @ProviderType
 public interface StoredPairs extends List<Bytes> {
@@ -20,8 +21,8 @@ public interface StoredPairs extends List<Bytes> {
     int length(int index);
 
     /**
-     * Copies successive pairs into an array. This is faster than the iteration, because no pair needs memory of its own. Like the iteration, do it once for each
-     * pair, in ascending order.
+     * Copies successive pairs into an array. This is faster than the iteration, because no pair needs memory of its
+     * own. Like the iteration, do it once for each pair, in ascending order.
      *
      * @param from the index of the first pair
      * @param to the index after the last pair

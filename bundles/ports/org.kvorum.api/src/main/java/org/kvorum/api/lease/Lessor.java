@@ -12,8 +12,9 @@ import org.kvorum.command.LeaseCheckpoint;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The leases of a member. {@link #grant}, {@link #revoke}, {@link #checkpoint} and the methods of {@link KvStore.LeaseBook} are called on the apply loop and
- * write to the backend; the other methods are thread-safe. Nothing blocks.
+ * The leases of a member. {@link #grant}, {@link #revoke}, {@link #checkpoint} and the methods of
+ * {@link KvStore.LeaseBook} are called on the apply loop and write to the backend; the other methods are thread-safe.
+ * Nothing blocks.
  *
  * <p>Only the primary lessor, which is that of the leader, counts time; on other members leases never expire.
  */
@@ -22,17 +23,25 @@ public interface Lessor extends KvStore.LeaseBook {
     /** Creates a lease. A TTL below the minimum is raised to the minimum. */
     Grant grant(long id, long ttlSeconds);
 
-    /** Removes a lease and returns the keys that were attached, sorted; {@code null} if there is no such lease. The caller deletes the keys. */
+    /**
+     * Removes a lease and returns the keys that were attached, sorted; {@code null} if there is no such lease. The
+     * caller deletes the keys.
+     */
     @Nullable
     List<Bytes> revoke(long id);
 
-    /** Replaces all leases by those in the backend; the store then attaches their keys again. Called on the apply loop. */
+    /**
+     * Replaces all leases by those in the backend; the store then attaches their keys again. Called on the apply loop.
+     */
     void restore();
 
     /** Records the remaining seconds of leases; ignores unknown leases. */
     void checkpoint(List<LeaseCheckpoint> checkpoints);
 
-    /** Makes this lessor the primary: it starts to count time, and every lease gets its remaining time plus {@code extension}. */
+    /**
+     * Makes this lessor the primary: it starts to count time, and every lease gets its remaining time plus
+     * {@code extension}.
+     */
     void promote(Duration extension);
 
     /** Makes this lessor secondary: it stops counting time, and pending renewals fail. */
@@ -44,7 +53,8 @@ public interface Lessor extends KvStore.LeaseBook {
     /**
      * Renews a lease. Call it only on the primary, and only after the member has confirmed its leadership.
      *
-     * @return {@code RENEWED}; {@code NOT_FOUND}; or {@code EXPIRED}: the lease has expired and will be revoked, so retry after that
+     * @return {@code RENEWED}; {@code NOT_FOUND}; or {@code EXPIRED}: the lease has expired and will be revoked, so
+     *     retry after that
      */
     Renewal renew(long id);
 
@@ -55,11 +65,14 @@ public interface Lessor extends KvStore.LeaseBook {
     List<Long> leases();
 
     /**
-     * Returns up to {@code max} expired leases, without those already returned within {@code retryAfter}. The caller proposes to revoke them. Primary only.
+     * Returns up to {@code max} expired leases, without those already returned within {@code retryAfter}. The caller
+     * proposes to revoke them. Primary only.
      */
     List<Long> takeExpired(int max, Duration retryAfter);
 
-    /** Returns the checkpoints that are due, at most {@code max}; empty unless checkpointing is enabled. Primary only. */
+    /**
+     * Returns the checkpoints that are due, at most {@code max}; empty unless checkpointing is enabled. Primary only.
+     */
     List<LeaseCheckpoint> takeDueCheckpoints(int max);
 
     /** Returns how many leases there are. */
@@ -83,7 +96,8 @@ public interface Lessor extends KvStore.LeaseBook {
      *
      * @param state the outcome
      * @param ttlSeconds the new time to live, if renewed
-     * @param hadCheckpoint whether the lease has a checkpointed remaining time, which the caller must clear through the log
+     * @param hadCheckpoint whether the lease has a checkpointed remaining time, which the caller must clear through the
+     *     log
      */
     record Renewal(State state, long ttlSeconds, boolean hadCheckpoint) {
         /** The outcome of a renewal. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Leases: keys attached to a lease are deleted when it expires. The lessor reports expired leases; only a log entry ends a lease. Implemented by
- * {@code org.kvorum.lease}, called by the member's apply loop and by the edge.
+ * Leases: keys attached to a lease are deleted when it expires. The lessor reports expired leases; only a log entry
+ * ends a lease. Implemented by {@code org.kvorum.lease}, called by the member's apply loop and by the edge.
  */
 @Export
 @Version("1.0.0")

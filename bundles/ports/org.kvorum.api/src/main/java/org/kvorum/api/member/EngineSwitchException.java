@@ -3,7 +3,10 @@ package org.kvorum.api.member;
 
 import java.io.Serial;
 
-/** A switch to another storage engine was refused or has failed. The member keeps using its current engine. The message gives the reason and what to do. */
+/**
+ * A switch to another storage engine was refused or has failed. The member keeps using its current engine. The message
+ * gives the reason and what to do.
+ */
 public final class EngineSwitchException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

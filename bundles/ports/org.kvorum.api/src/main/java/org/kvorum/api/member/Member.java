@@ -24,15 +24,19 @@ import org.kvorum.raft.RaftStatus;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A running member. It is registered as a service when it has {@linkplain #joined joined} its cluster, or has tried that for five seconds. Thread-safe. Futures complete on the member's event loops, so dependent stages
- * must not block. A refused request, or one with an unknown outcome, fails with {@link RequestException}.
+ * A running member. It is registered as a service when it has {@linkplain #joined joined} its cluster, or has tried
+ * that for five seconds. Thread-safe. Futures complete on the member's event loops, so dependent stages must not block.
+ * A refused request, or one with an unknown outcome, fails with {@link RequestException}.
  *
- * <p>Every method that takes a {@link Caller} passes the {@linkplain #admit admission}, and so does every watch. The other methods check nothing: use them for a client
- * only in an action that was admitted.
+ * <p>Every method that takes a {@link Caller} passes the {@linkplain #admit admission}, and so does every watch. The
+ * other methods check nothing: use them for a client only in an action that was admitted.
  */
 @ProviderType
 public interface Member {
-    /** Service property: the name of the member. The member, its settings and all services that exist once for each member have it. */
+    /**
+     * Service property: the name of the member. The member, its settings and all services that exist once for each
+     * member have it.
+     */
     String NAME = "kvorum.member";
 
     /** The etcd version that a member reports to clients and to other members. */
@@ -56,16 +60,18 @@ public interface Member {
     }
 
     /**
-     * Completes when no election is to be waited for: this member knows a leader, or has known none for two election timeouts. Never fails. A request that
-     * requires a leader waits for this before it is refused, because etcd notices a dead leader only after that time. Cheap.
+     * Completes when no election is to be waited for: this member knows a leader, or has known none for two election
+     * timeouts. Never fails. A request that requires a leader waits for this before it is refused, because etcd notices
+     * a dead leader only after that time. Cheap.
      */
     default CompletableFuture<Void> election() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Completes when the cluster has accepted this member since its start, and the member has applied all entries before that. Until then, its data may be
-     * incomplete, and clients should wait. Does not complete without a majority; never fails.
+     * Completes when the cluster has accepted this member since its start, and the member has applied all entries
+     * before that. Until then, its data may be incomplete, and clients should wait. Does not complete without a
+     * majority; never fails.
      */
     default CompletableFuture<Void> joined() {
         return CompletableFuture.completedFuture(null);
@@ -79,14 +85,17 @@ public interface Member {
     /** Returns a snapshot of the member's state. */
     MemberStatus status();
 
-    /** Returns the state of all members that answer within a second, this one included. Members of etcd do not answer. */
+    /**
+     * Returns the state of all members that answer within a second, this one included. Members of etcd do not answer.
+     */
     default CompletableFuture<List<MemberStatus>> statuses() {
         return CompletableFuture.completedFuture(List.of(status()));
     }
 
     /**
-     * Runs an action if the caller may make the request, and is within its limits. Then records the outcome in the audit log. For a request that no other method
-     * of this interface makes. Decides at once, by the users and roles as they are applied here.
+     * Runs an action if the caller may make the request, and is within its limits. Then records the outcome in the
+     * audit log. For a request that no other method of this interface makes. Decides at once, by the users and roles as
+     * they are applied here.
      *
      * @param action does the work; may throw
      */
@@ -98,8 +107,8 @@ public interface Member {
     }
 
     /**
-     * Replicates a command; completes when this member has applied it. The member encodes the command itself, so the log contains only its canonical form. A
-     * command that some member could not apply is refused.
+     * Replicates a command; completes when this member has applied it. The member encodes the command itself, so the
+     * log contains only its canonical form. A command that some member could not apply is refused.
      */
     CompletableFuture<ApplyResult> propose(Command command, Caller caller);
 
@@ -159,8 +168,9 @@ public interface Member {
     }
 
     /**
-     * Copies the data of this member to another storage engine while it serves clients. Completes when the new engine is in use and durable; the old store is
-     * then being deleted. If it fails with {@link EngineSwitchException}, the member keeps its current engine.
+     * Copies the data of this member to another storage engine while it serves clients. Completes when the new engine
+     * is in use and durable; the old store is then being deleted. If it fails with {@link EngineSwitchException}, the
+     * member keeps its current engine.
      *
      * @param engine the new engine, one of {@link StorageState#engines()}
      */
@@ -170,7 +180,8 @@ public interface Member {
     }
 
     /**
-     * Adds a member; completes with all members when this member has applied the change. The new id is derived from the URLs and the time.
+     * Adds a member; completes with all members when this member has applied the change. The new id is derived from the
+     * URLs and the time.
      *
      * @param peerUrls the URLs at which others will reach it, well-formed
      * @param learner whether it starts without a vote
@@ -184,8 +195,8 @@ public interface Member {
     CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller);
 
     /**
-     * Makes a learner a voter if it has caught up; completes with all members when this member has applied the change. A follower forwards the request to the
-     * leader, which checks the permissions of the caller again.
+     * Makes a learner a voter if it has caught up; completes with all members when this member has applied the change.
+     * A follower forwards the request to the leader, which checks the permissions of the caller again.
      */
     CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
 
@@ -201,7 +212,8 @@ public interface Member {
     }
 
     /**
-     * Returns an image of the whole database in etcd's file format, without the digest at the end of a backup. The caller must close it. Reading it blocks.
+     * Returns an image of the whole database in etcd's file format, without the digest at the end of a backup. The
+     * caller must close it. Reading it blocks.
      */
     CompletableFuture<SnapshotImage> snapshot(Caller caller);
 

@@ -11,8 +11,9 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 
 /**
- * A health check of a member, as in etcd's {@code /livez} and {@code /readyz}. Every health report uses these checks, so that all reports agree. They call
- * the member directly, without the checks for client requests, so they also work on a learner.
+ * A health check of a member, as in etcd's {@code /livez} and {@code /readyz}. Every health report uses these checks,
+ * so that all reports agree. They call the member directly, without the checks for client requests, so they also work
+ * on a learner.
  */
 public enum MemberCheck {
     /** The cluster has no corruption alarm, and the member has found no damage in its data. */
@@ -47,7 +48,10 @@ public enum MemberCheck {
         return id;
     }
 
-    /** Runs the check. Completes with etcd's error text, or with empty if the member is healthy. Never fails. Dependent stages must not block. */
+    /**
+     * Runs the check. Completes with etcd's error text, or with empty if the member is healthy. Never fails. Dependent
+     * stages must not block.
+     */
     public CompletableFuture<Optional<String>> ask(Member member) {
         var fault = member.fault().filter(this::failsFor);
         if (fault.isPresent()) {

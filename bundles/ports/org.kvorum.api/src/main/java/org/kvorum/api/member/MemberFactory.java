@@ -9,12 +9,12 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface MemberFactory {
     /**
-     * Starts a member on its data directory. Without a log there, the member founds or joins a cluster, according to its settings. Blocks while it reads the
-     * disk and, at the first start, while it asks the other founders.
+     * Starts a member on its data directory. Without a log there, the member founds or joins a cluster, according to
+     * its settings. Blocks while it reads the disk and, at the first start, while it asks the other founders.
      *
      * @param parts the parts of the member; used only during this call
-     * @param failure called once if the member fails after its start or is removed from its cluster. It no longer serves then: close it, but not on the
-     *     calling thread
+     * @param failure called once if the member fails after its start or is removed from its cluster. It no longer
+     *     serves then: close it, but not on the calling thread
      * @return the member. Close it even if it could not start; its future has the reason
      */
     StartedMember start(MemberSettings settings, PartSource parts, Consumer<Throwable> failure);

@@ -2,9 +2,11 @@
 package org.kvorum.api.member;
 
 /**
- * The reason why a running member cannot be relied on. Such a member fails its health checks, and does not lead if another member can.
+ * The reason why a running member cannot be relied on. Such a member fails its health checks, and does not lead if
+ * another member can.
  *
- * @param damaged whether its stored data is damaged, which lasts until the member is replaced. Otherwise a thread or a disk is stalled, which may end
+ * @param damaged whether its stored data is damaged, which lasts until the member is replaced. Otherwise a thread or a
+ *     disk is stalled, which may end
  * @param reason a sentence for operators
  */
 public record MemberFault(boolean damaged, String reason) {}

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The effective settings of a member, by the names of etcd's flags. Every known flag has a value, which has been validated.
+ * The effective settings of a member, by the names of etcd's flags. Every known flag has a value, which has been
+ * validated.
  *
  * @param values flag names to values, as text
  */
@@ -28,7 +29,10 @@ public record MemberSettings(Map<String, String> values) {
         return Path.of(path.isEmpty() ? get(Setting.NAME) + ".etcd" : path);
     }
 
-    /** Returns the directory for all files that etcd does not know. It is below {@code member}, because other programs keep their files next to that. */
+    /**
+     * Returns the directory for all files that etcd does not know. It is below {@code member}, because other programs
+     * keep their files next to that.
+     */
     public Path ownDirectory() {
         return ownDirectory(dataDirectory());
     }

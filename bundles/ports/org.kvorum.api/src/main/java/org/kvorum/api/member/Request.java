@@ -14,7 +14,8 @@ import org.kvorum.command.Touch;
  *
  * @param method its method
  * @param touches every use of keys that it can make
- * @param text returns its facts for the audit log, in the short form of {@link RequestText}; never a value or a password
+ * @param text returns its facts for the audit log, in the short form of {@link RequestText}; never a value or a
+ *     password
  * @param command the command, if the request is one
  */
 public record Request(

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A setting that the code reads: the name of its flag, and the type of its value. The help text of the flags says what each one does; {@link MemberSettings#get}
- * returns the value.
+ * A setting that the code reads: the name of its flag, and the type of its value. The help text of the flags says what
+ * each one does; {@link MemberSettings#get} returns the value.
  *
  * @param flag the name of the flag, without dashes at its beginning
  * @param reader reads the value from the text that {@link MemberSettings} keeps

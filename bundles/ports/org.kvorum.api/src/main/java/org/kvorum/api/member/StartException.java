@@ -3,7 +3,10 @@ package org.kvorum.api.member;
 
 import java.io.Serial;
 
-/** A member cannot start or go on. The message is for its operator: it says what was expected, what was found, and what to do. */
+/**
+ * A member cannot start or go on. The message is for its operator: it says what was expected, what was found, and what
+ * to do.
+ */
 public final class StartException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -4,16 +4,22 @@ package org.kvorum.api.member;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A member from its start until it is closed. Thread-safe, but must not be called on the member's own loops (deadlock). */
+/**
+ * A member from its start until it is closed. Thread-safe, but must not be called on the member's own loops (deadlock).
+ */
 @ProviderType
 public interface StartedMember extends AutoCloseable {
     /**
-     * Completes when the member has {@linkplain Member#joined joined} its cluster, or has tried that for five seconds. Fails with an explanation if it cannot start, and with a
-     * {@link java.util.concurrent.CancellationException} if it was closed first. Completes on one of the member's loops.
+     * Completes when the member has {@linkplain Member#joined joined} its cluster, or has tried that for five seconds.
+     * Fails with an explanation if it cannot start, and with a {@link java.util.concurrent.CancellationException} if it
+     * was closed first. Completes on one of the member's loops.
      */
     CompletableFuture<Member> ready();
 
-    /** Transfers leadership if this member leads, and declines it from now on. Blocks until that is done or has failed. Call it while clients are still served. */
+    /**
+     * Transfers leadership if this member leads, and declines it from now on. Blocks until that is done or has failed.
+     * Call it while clients are still served.
+     */
     void handOver();
 
     /** Transfers leadership if this member leads, stops, and closes all files. Blocks until that is done. */
@@ -21,8 +27,8 @@ public interface StartedMember extends AutoCloseable {
     void close();
 
     /**
-     * Stops like a killed process: transfers no leadership and tells the other members nothing. Returns when all files are closed, so that the member can be
-     * started again.
+     * Stops like a killed process: transfers no leadership and tells the other members nothing. Returns when all files
+     * are closed, so that the member can be started again.
      */
     void abort();
 }

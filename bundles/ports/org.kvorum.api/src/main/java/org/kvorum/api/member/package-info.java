@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The member as the edge sees it: propose commands, read, ask for the state. Implemented by {@code org.kvorum.server}, called by RPC services, locks, shells
- * and the HTTP endpoints, on any thread; nothing blocks.
+ * The member as the edge sees it: propose commands, read, ask for the state. Implemented by {@code org.kvorum.server},
+ * called by RPC services, locks, shells and the HTTP endpoints, on any thread; nothing blocks.
  */
 @Export
 @Version("1.0.0")

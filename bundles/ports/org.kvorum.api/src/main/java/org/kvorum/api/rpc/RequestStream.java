@@ -16,6 +16,8 @@ public interface RequestStream {
     /** Called when the client has disconnected or cancelled the call: nothing can be sent any more. */
     void cancelled();
 
-    /** Called when the transport can take more responses, after {@link ResponseStream#isReady()} returned {@code false}. */
+    /**
+     * Called when the transport can take more responses, after {@link ResponseStream#isReady()} returned {@code false}.
+     */
     default void ready() {}
 }

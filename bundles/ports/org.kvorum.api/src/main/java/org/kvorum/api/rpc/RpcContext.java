@@ -18,15 +18,19 @@ public interface RpcContext {
     String remoteAddress();
 
     /**
-     * Counts memory that the handler keeps for this call, beyond its last request; a negative number releases it. The rest is released when the call ends.
+     * Counts memory that the handler keeps for this call, beyond its last request; a negative number releases it. The
+     * rest is released when the call ends.
      *
-     * @return {@code false} if there is not enough; nothing is counted then, and the handler should refuse with {@code ResourceExhausted}
+     * @return {@code false} if there is not enough; nothing is counted then, and the handler should refuse with
+     *     {@code ResourceExhausted}
      */
     default boolean hold(long bytes) {
         return true;
     }
 
-    /** Runs the action when the client cancels the call or its deadline passes; at once if that has happened already. */
+    /**
+     * Runs the action when the client cancels the call or its deadline passes; at once if that has happened already.
+     */
     void onCancel(Runnable action);
 
     /** Returns whether the call was cancelled. */

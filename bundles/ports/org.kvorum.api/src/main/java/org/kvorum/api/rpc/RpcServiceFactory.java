@@ -7,8 +7,9 @@ import org.kvorum.api.member.Member;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Creates gRPC services that use a member. Bundles register it as a service. Every edge then creates the services for its own member, even while it serves
- * clients. A service that needs no member is registered directly as {@link RpcService}.
+ * Creates gRPC services that use a member. Bundles register it as a service. Every edge then creates the services for
+ * its own member, even while it serves clients. A service that needs no member is registered directly as
+ * {@link RpcService}.
  */
 @ConsumerType
 public interface RpcServiceFactory {

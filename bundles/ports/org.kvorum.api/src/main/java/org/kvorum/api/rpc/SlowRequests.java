@@ -10,7 +10,10 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 @FunctionalInterface
 public interface SlowRequests {
-    /** Returns requests that took longer than {@code --warning-unary-request-duration}, at most one of each ten milliseconds. */
+    /**
+     * Returns requests that took longer than {@code --warning-unary-request-duration}, at most one of each ten
+     * milliseconds.
+     */
     List<SlowRequest> latest();
 
     /**

@@ -9,8 +9,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 @FunctionalInterface
 public interface UnaryHandler {
     /**
-     * Handles a call. The handler must call {@code reply} exactly once, now or later, on any thread. Throwing an {@link RpcException} is the same as failing
-     * the reply with it.
+     * Handles a call. The handler must call {@code reply} exactly once, now or later, on any thread. Throwing an
+     * {@link RpcException} is the same as failing the reply with it.
      */
     void handle(RpcContext context, Bytes request, UnaryReply reply);
 }

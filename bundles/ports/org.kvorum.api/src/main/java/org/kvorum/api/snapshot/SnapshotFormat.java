@@ -13,8 +13,8 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface SnapshotFormat {
     /**
-     * Prepares an image of a view. Reads all records once to compute the size; {@link SnapshotImage#read} reads them again. Needs memory only for a few pages
-     * and the largest record.
+     * Prepares an image of a view. Reads all records once to compute the size; {@link SnapshotImage#read} reads them
+     * again. Needs memory only for a few pages and the largest record.
      *
      * @param view the records to write; the caller must keep it open until the image is closed, and close it
      * @param buckets the buckets to write, in any order; one without records is written as an empty bucket
@@ -23,8 +23,8 @@ public interface SnapshotFormat {
     SnapshotImage image(StoreView view, List<Bucket> buckets);
 
     /**
-     * Reads all records of a file in batches of puts: buckets in byte order of their names, records in byte order of their keys. Ignores data after the
-     * image, such as a digest or zeros. Does not change the file.
+     * Reads all records of a file in batches of puts: buckets in byte order of their names, records in byte order of
+     * their keys. Ignores data after the image, such as a digest or zeros. Does not change the file.
      *
      * <p>Damage may be found after some batches were delivered, so the consumer must discard its result if this fails.
      *

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The database as one file: it is sent to members that are far behind, and serves as a backup. {@link org.kvorum.api.snapshot.SnapshotFormat} is implemented
- * by {@code org.kvorum.storage.bbolt}, called by the member and by the Snapshot RPC, on loops that may block.
+ * The database as one file: it is sent to members that are far behind, and serves as a backup.
+ * {@link org.kvorum.api.snapshot.SnapshotFormat} is implemented by {@code org.kvorum.storage.bbolt}, called by the
+ * member and by the Snapshot RPC, on loops that may block.
  */
 @Export
 @Version("1.0.0")

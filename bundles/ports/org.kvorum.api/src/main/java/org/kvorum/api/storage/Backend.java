@@ -8,11 +8,13 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The write-behind buffer in front of a store. Writes are visible at once and reach the engine later in batches, together with the index of the last log
- * entry that they include. After a crash the member applies the later entries of the log again.
+ * The write-behind buffer in front of a store. Writes are visible at once and reach the engine later in batches,
+ * together with the index of the last log entry that they include. After a crash the member applies the later entries
+ * of the log again.
  *
- * <p>{@link #put}, {@link #delete} and {@link #applied} are called on the apply loop only; all other methods are thread-safe. Only {@link #get}, the cursors
- * of {@link #view()} and {@link #close()} may block. After a failed write to the engine every call throws {@link StorageException}.
+ * <p>{@link #put}, {@link #delete} and {@link #applied} are called on the apply loop only; all other methods are
+ * thread-safe. Only {@link #get}, the cursors of {@link #view()} and {@link #close()} may block. After a failed write
+ * to the engine every call throws {@link StorageException}.
  */
 @ProviderType
 public interface Backend extends AutoCloseable {
@@ -23,9 +25,9 @@ public interface Backend extends AutoCloseable {
     void delete(Bucket bucket, Bytes key);
 
     /**
-     * Declares that all writes so far are the effects of the log up to this index. The index is committed in the same batch. A commit never contains only a
-     * part of the writes between two calls: after the first call, writes reach the engine only up to the last call. After writes that belong to no entry,
-     * call it again with the same index.
+     * Declares that all writes so far are the effects of the log up to this index. The index is committed in the same
+     * batch. A commit never contains only a part of the writes between two calls: after the first call, writes reach
+     * the engine only up to the last call. After writes that belong to no entry, call it again with the same index.
      */
     void applied(long index, long term);
 
@@ -36,20 +38,21 @@ public interface Backend extends AutoCloseable {
     long consistentTerm();
 
     /**
-     * Starts to commit all writes so far; completes when the engine has them, on disk if it is durable. If an entry is only partly written, the commit waits
-     * for its {@link #applied}. Completes on the commit loop; fails with {@link StorageException} if the engine does.
+     * Starts to commit all writes so far; completes when the engine has them, on disk if it is durable. If an entry is
+     * only partly written, the commit waits for its {@link #applied}. Completes on the commit loop; fails with
+     * {@link StorageException} if the engine does.
      */
     CompletableFuture<Void> commit();
 
     /**
-     * Adds writes that belong to no log entry, such as the deletion of compacted records, to the next commit. Thread-safe. They must not change records that
-     * {@link #put} may still write.
+     * Adds writes that belong to no log entry, such as the deletion of compacted records, to the next commit.
+     * Thread-safe. They must not change records that {@link #put} may still write.
      */
     CompletableFuture<Void> writeBehind(WriteBatch batch);
 
     /**
-     * Keeps all writes in memory until {@link #resumeCommits}. If the backend is closed before that, they are dropped, and the store is unchanged. Call it
-     * before the first write.
+     * Keeps all writes in memory until {@link #resumeCommits}. If the backend is closed before that, they are dropped,
+     * and the store is unchanged. Call it before the first write.
      */
     void holdCommits();
 
@@ -59,7 +62,9 @@ public interface Backend extends AutoCloseable {
     /** Returns how many writes wait for a commit. If there are too many, the apply loop pauses. */
     int pendingWrites();
 
-    /** Returns the size in bytes of the pending writes to {@link Bucket#KEY}. If it is too large, the apply loop pauses. */
+    /**
+     * Returns the size in bytes of the pending writes to {@link Bucket#KEY}. If it is too large, the apply loop pauses.
+     */
     long pendingBytes();
 
     /** Returns the value of the key, or {@code null}; sees all writes before the call. */
@@ -70,8 +75,8 @@ public interface Backend extends AutoCloseable {
     StoreView view();
 
     /**
-     * Returns the bytes allocated as etcd counts them for quota and status: whole pages, including freed ones until {@link #defragment}. This is the
-     * {@link Store#databaseSize} if there is one, with room for the pending writes.
+     * Returns the bytes allocated as etcd counts them for quota and status: whole pages, including freed ones until
+     * {@link #defragment}. This is the {@link Store#databaseSize} if there is one, with room for the pending writes.
      */
     long sizeBytes();
 
@@ -82,8 +87,9 @@ public interface Backend extends AutoCloseable {
     long diskBytes();
 
     /**
-     * Reclaims free space while reads and writes continue; completes when done, on the commit loop. Waits for older views, because they hold that space, and
-     * fails with {@link StorageException} if one of them stays open for half a minute.
+     * Reclaims free space while reads and writes continue; completes when done, on the commit loop. Waits for older
+     * views, because they hold that space, and fails with {@link StorageException} if one of them stays open for half a
+     * minute.
      */
     CompletableFuture<Void> defragment();
 
@@ -95,18 +101,18 @@ public interface Backend extends AutoCloseable {
     Successor prepare(Store store);
 
     /**
-     * Replaces the current store by a prepared one, atomically: later calls see only the new store, including its {@link #consistentIndex()}, while open
-     * views keep the old state. Discards earlier writes that are not committed and completes their commits. Called on the apply loop; waits for a running
-     * commit.
+     * Replaces the current store by a prepared one, atomically: later calls see only the new store, including its
+     * {@link #consistentIndex()}, while open views keep the old state. Discards earlier writes that are not committed
+     * and completes their commits. Called on the apply loop; waits for a running commit.
      *
      * @return completes when all views of the old store are closed and the store itself is closed
      */
     CompletableFuture<Void> replaceBy(Successor successor);
 
     /**
-     * Starts to copy all records to an empty store of another engine, while reads and writes continue. Both stores receive new commits. The current store
-     * stays in use until {@link Migration#goOver}; if the target fails, only the migration fails. Only one migration at a time; {@link #replaceBy} and
-     * {@link #close} abort it.
+     * Starts to copy all records to an empty store of another engine, while reads and writes continue. Both stores
+     * receive new commits. The current store stays in use until {@link Migration#goOver}; if the target fails, only the
+     * migration fails. Only one migration at a time; {@link #replaceBy} and {@link #close} abort it.
      *
      * @param target not used elsewhere; the backend owns it from now on, and closes it if the migration fails
      * @param targetDurable whether the engine of the target is durable
@@ -116,14 +122,18 @@ public interface Backend extends AutoCloseable {
         throw new UnsupportedOperationException("this backend cannot change its store");
     }
 
-    /** Reports damage that the caller has found in the records to the callback of {@link BackendFactory#open}, and returns the exception to be thrown. */
+    /**
+     * Reports damage that the caller has found in the records to the callback of {@link BackendFactory#open}, and
+     * returns the exception to be thrown.
+     */
     DamagedStoreException damaged(DamagedStoreException damage);
 
     /** Returns whether the current engine is durable; a migration may change it. */
     boolean durable();
 
     /**
-     * Commits pending writes and closes the store. Call it after the apply loop has stopped and all views are closed, and not on the commit loop (deadlock).
+     * Commits pending writes and closes the store. Call it after the apply loop has stopped and all views are closed,
+     * and not on the commit loop (deadlock).
      */
     @Override
     void close();
@@ -143,16 +153,18 @@ public interface Backend extends AutoCloseable {
     @ProviderType
     interface Migration {
         /**
-         * Completes on the commit loop when the target has all records of the current store. From then on, a commit completes when both stores have it. Fails
-         * with {@link StorageException} if the target fails or the migration is aborted; the target is closed then.
+         * Completes on the commit loop when the target has all records of the current store. From then on, a commit
+         * completes when both stores have it. Fails with {@link StorageException} if the target fails or the migration
+         * is aborted; the target is closed then.
          */
         CompletableFuture<Void> copied();
 
         /**
-         * Makes the target the current store, between two commits, after {@link #copied} has completed. The content stays the same, and open views stay
-         * valid.
+         * Makes the target the current store, between two commits, after {@link #copied} has completed. The content
+         * stays the same, and open views stay valid.
          *
-         * @param point runs on the commit loop when both stores are equal; no commit runs meanwhile. If it throws, the migration fails
+         * @param point runs on the commit loop when both stores are equal; no commit runs meanwhile. If it throws, the
+         *     migration fails
          * @return completes when the target is in use; fails like {@link #copied}, or with the exception of the point
          */
         CompletableFuture<Void> goOver(Point point);

@@ -20,8 +20,8 @@ public interface BackendFactory {
      *
      * @param durable whether the engine of the store is durable
      * @param commitLoop writes the batches to the store; may block; the caller owns it and closes it after the backend
-     * @param damage receives each damage that is found in this store or one that replaces it, before the exception is thrown. Called
-     *     on the thread that has found it, possibly by several at once; must not block
+     * @param damage receives each damage that is found in this store or one that replaces it, before the exception is
+     *     thrown. Called on the thread that has found it, possibly by several at once; must not block
      */
     Backend open(
             Store store,

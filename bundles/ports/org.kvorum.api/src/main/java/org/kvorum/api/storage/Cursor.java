@@ -7,7 +7,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 /**
  * Iterates over records in key order; valid while its view is open.
  *
- * <p>Keys and values stay valid, but may be parts of larger arrays, such as a page of the engine. Use {@link Bytes#compact()} before keeping them for long.
+ * <p>Keys and values stay valid, but may be parts of larger arrays, such as a page of the engine. Use
+ * {@link Bytes#compact()} before keeping them for long.
  */
 @ConsumerType
 public interface Cursor extends AutoCloseable {

@@ -4,8 +4,8 @@ package org.kvorum.api.storage;
 import java.io.Serial;
 
 /**
- * A store has returned, or was about to return, something else than was written to it. Unlike a full or failing disk, this does not end with a restart: the
- * data of the member must be replaced.
+ * A store has returned, or was about to return, something else than was written to it. Unlike a full or failing disk,
+ * this does not end with a restart: the data of the member must be replaced.
  */
 public final class DamagedStoreException extends StorageException {
     @Serial

@@ -4,7 +4,10 @@ package org.kvorum.api.storage;
 import org.kvorum.api.env.Disk;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A storage engine, registered as a service by its bundle. The service property {@value #NAME} equals {@link #name()}. Thread-safe. */
+/**
+ * A storage engine, registered as a service by its bundle. The service property {@value #NAME} equals {@link #name()}.
+ * Thread-safe.
+ */
 @ConsumerType
 public interface StorageEngine {
     /** Service property: the name of the engine. */
@@ -13,11 +16,15 @@ public interface StorageEngine {
     /** Returns the name for {@code --storage-engine}. */
     String name();
 
-    /** Returns whether data survives a crash once {@link Store#write} has returned. If not, the member rebuilds the store from snapshot files and the log. */
+    /**
+     * Returns whether data survives a crash once {@link Store#write} has returned. If not, the member rebuilds the
+     * store from snapshot files and the log.
+     */
     boolean durable();
 
     /**
-     * Returns this engine with its files on the disk. The default ignores the disk, for engines on a library that uses the file system itself.
+     * Returns this engine with its files on the disk. The default ignores the disk, for engines on a library that uses
+     * the file system itself.
      *
      * @param disk used by all stores that the returned engine opens
      */
@@ -26,9 +33,11 @@ public interface StorageEngine {
     }
 
     /**
-     * Opens the store in the directory, creating it if the directory is missing or empty. Opening and closing an existing store should not change its files.
+     * Opens the store in the directory, creating it if the directory is missing or empty. Opening and closing an
+     * existing store should not change its files.
      *
-     * @throws StorageException if the directory contains other files, is damaged, or is locked; the message says what to do
+     * @throws StorageException if the directory contains other files, is damaged, or is locked; the message says what
+     *     to do
      */
     Store open(StoreOptions options);
 }

@@ -5,19 +5,20 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An open store: ordered buckets, one writer, many snapshot readers. Only one thread at a time calls {@link #write}, {@link #reclaim} and {@link #close}; all
- * other methods must be thread-safe.
+ * An open store: ordered buckets, one writer, many snapshot readers. Only one thread at a time calls {@link #write},
+ * {@link #reclaim} and {@link #close}; all other methods must be thread-safe.
  *
- * <p>A store, its views and their cursors throw {@link DamagedStoreException} if the files do not hold what was written, and {@link StorageException} for
- * other failures.
+ * <p>A store, its views and their cursors throw {@link DamagedStoreException} if the files do not hold what was
+ * written, and {@link StorageException} for other failures.
  */
 @ConsumerType
 public interface Store extends AutoCloseable {
     /**
-     * Applies all writes of the batch in order, atomically. When it returns, new views see them and, for a durable engine, they are on disk. Blocks.
+     * Applies all writes of the batch in order, atomically. When it returns, new views see them and, for a durable
+     * engine, they are on disk. Blocks.
      *
-     * <p>The engine must not refuse a write because of its size, because it has been acknowledged and is in the log of every member: keys have up to 32 KiB,
-     * values up to 256 MiB.
+     * <p>The engine must not refuse a write because of its size, because it has been acknowledged and is in the log of
+     * every member: keys have up to 32 KiB, values up to 256 MiB.
      */
     void write(WriteBatch batch);
 
@@ -28,16 +29,16 @@ public interface Store extends AutoCloseable {
     long diskBytes();
 
     /**
-     * Returns the size of the file if the store is a database that etcd may open and change; quota and status then use it. Empty for all other engines,
-     * for which the backend calculates the size. Called by the writer.
+     * Returns the size of the file if the store is a database that etcd may open and change; quota and status then use
+     * it. Empty for all other engines, for which the backend calculates the size. Called by the writer.
      */
     default Optional<DatabaseSize> databaseSize() {
         return Optional.empty();
     }
 
     /**
-     * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them; readers continue. Blocks for about a tenth
-     * of a second. Open views may prevent space from being reclaimed.
+     * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them;
+     * readers continue. Blocks for about a tenth of a second. Open views may prevent space from being reclaimed.
      *
      * @return whether another call can reclaim more
      */

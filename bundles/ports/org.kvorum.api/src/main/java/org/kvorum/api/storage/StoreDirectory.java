@@ -19,7 +19,8 @@ public final class StoreDirectory {
     private StoreDirectory() {}
 
     /**
-     * Claims the directory for the engine. A missing or empty directory is created and marked; otherwise the mark must match. Blocks.
+     * Claims the directory for the engine. A missing or empty directory is created and marked; otherwise the mark must
+     * match. Blocks.
      *
      * @param format the version of the engine's file format
      * @throws StorageException if the directory contains something else; it is left unchanged

@@ -7,8 +7,8 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An immutable view of a store. Views are thread-safe; each cursor belongs to one thread at a time. Several views may be open at once. Any thread may close a
- * view after its last use.
+ * An immutable view of a store. Views are thread-safe; each cursor belongs to one thread at a time. Several views may
+ * be open at once. Any thread may close a view after its last use.
  */
 @ConsumerType
 public interface StoreView extends AutoCloseable {
@@ -35,7 +35,8 @@ public interface StoreView extends AutoCloseable {
          * Receives the value of one key.
          *
          * @param index of the key in the list
-         * @param value {@code null} if the key does not exist. Only valid during this call, because the engine may use the same memory for the next one.
+         * @param value {@code null} if the key does not exist. Only valid during this call, because the engine may use
+         *     the same memory for the next one.
          */
         void accept(int index, @Nullable Bytes value);
     }

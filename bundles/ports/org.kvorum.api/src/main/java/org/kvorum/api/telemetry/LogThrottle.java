@@ -4,8 +4,8 @@ package org.kvorum.api.telemetry;
 import org.kvorum.api.env.Ticker;
 
 /**
- * Limits a log line that each request may cause to 50 at once, and then 10 a second. Describing a request costs more than answering it. So an overloaded member
- * that logged all its slow requests would stay overloaded. Thread-safe.
+ * Limits a log line that each request may cause to 50 at once, and then 10 a second. Describing a request costs more
+ * than answering it. So an overloaded member that logged all its slow requests would stay overloaded. Thread-safe.
  */
 public final class LogThrottle {
     private static final long LINE_NANOS = 100_000_000;

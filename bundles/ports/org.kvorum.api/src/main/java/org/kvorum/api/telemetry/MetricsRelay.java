@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleSupplier;
 
 /**
- * Forwards metrics to a registry that may appear, disappear and be replaced while the metrics are in use. Each new registry gets all metrics again, with
- * counters at zero, as after a restart of the process. Thread-safe; costs one more volatile read for each update.
+ * Forwards metrics to a registry that may appear, disappear and be replaced while the metrics are in use. Each new
+ * registry gets all metrics again, with counters at zero, as after a restart of the process. Thread-safe; costs one
+ * more volatile read for each update.
  */
 public final class MetricsRelay implements Metrics {
     private final Map<String, Family> families = new LinkedHashMap<>();

@@ -6,8 +6,8 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Records the way of sampled requests through all members: through the client edge, Raft, the log and the store. Like the fail points, it exists once in a
- * process, and does nothing until {@link #use} installs a tracer. Thread-safe.
+ * Records the way of sampled requests through all members: through the client edge, Raft, the log and the store. Like
+ * the fail points, it exists once in a process, and does nothing until {@link #use} installs a tracer. Thread-safe.
  */
 public final class Tracing {
     private static final ThreadLocal<@Nullable Span> CURRENT = new ThreadLocal<>();
@@ -40,7 +40,10 @@ public final class Tracing {
         /** The length of each context. */
         int CONTEXT_BYTES = 25;
 
-        /** Returns what other members need to continue the trace: the id of the trace (16 bytes), the id of the span (8 bytes), and the flags of the W3C. */
+        /**
+         * Returns what other members need to continue the trace: the id of the trace (16 bytes), the id of the span (8
+         * bytes), and the flags of the W3C.
+         */
         Bytes context();
 
         /** Ends the span. The error is empty after a success. */
@@ -65,7 +68,10 @@ public final class Tracing {
         return now == null ? null : now.request(method, parent);
     }
 
-    /** Begins a span below another one; see {@link Tracer#below}. Returns {@code null} without a tracer, or if the context is empty. */
+    /**
+     * Begins a span below another one; see {@link Tracer#below}. Returns {@code null} without a tracer, or if the
+     * context is empty.
+     */
     public static @Nullable Span below(Bytes parent, String name) {
         var now = tracer;
         return now == null || parent.isEmpty() ? null : now.below(parent, name);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Counters, gauges and histograms. Implemented by {@code org.kvorum.metrics}, called by all parts with metrics, on any thread; nothing blocks. Where etcd has
- * a metric, the name, type and labels are the same.
+ * Counters, gauges and histograms. Implemented by {@code org.kvorum.metrics}, called by all parts with metrics, on any
+ * thread; nothing blocks. Where etcd has a metric, the name, type and labels are the same.
  */
 @Export
 @Version("1.0.0")

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A consistent image of the database, read once from its beginning to its end. Called on a loop of the transport that may block. */
+/**
+ * A consistent image of the database, read once from its beginning to its end. Called on a loop of the transport that
+ * may block.
+ */
 @ConsumerType
 public interface DatabaseSource extends AutoCloseable {
     /** Returns the exact number of bytes. */

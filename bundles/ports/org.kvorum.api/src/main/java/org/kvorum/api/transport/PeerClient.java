@@ -10,8 +10,9 @@ import org.kvorum.api.member.MemberStatus;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Sends requests to other members. Thread-safe; nothing blocks. The URLs belong to one member and are tried in order until one answers; the timeout applies
- * to each URL. Stages complete on a loop of the transport. They fail with {@link PeerUnavailableException} if no URL answered or the answer was invalid.
+ * Sends requests to other members. Thread-safe; nothing blocks. The URLs belong to one member and are tried in order
+ * until one answers; the timeout applies to each URL. Stages complete on a loop of the transport. They fail with
+ * {@link PeerUnavailableException} if no URL answered or the answer was invalid.
  */
 @ProviderType
 public interface PeerClient extends AutoCloseable {

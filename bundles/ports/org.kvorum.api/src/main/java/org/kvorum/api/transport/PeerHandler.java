@@ -4,12 +4,14 @@ package org.kvorum.api.transport;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Receives the messages and events of the transport for the member. Called on a loop of the transport; must not block. */
+/**
+ * Receives the messages and events of the transport for the member. Called on a loop of the transport; must not block.
+ */
 @ConsumerType
 public interface PeerHandler {
     /**
-     * Receives a message from a peer. With an {@link Message.InstallSnapshot}, the database file is already durable in the snap directory, and the member
-     * owns it.
+     * Receives a message from a peer. With an {@link Message.InstallSnapshot}, the database file is already durable in
+     * the snap directory, and the member owns it.
      *
      * @return whether there was room for the message; otherwise it is dropped
      */
@@ -18,7 +20,9 @@ public interface PeerHandler {
     /** Returns whether the id belongs to a member that was removed from the cluster. */
     boolean isRemoved(long id);
 
-    /** Called when a message to the peer was or may have been lost. Raft then sends single probes instead of a stream. */
+    /**
+     * Called when a message to the peer was or may have been lost. Raft then sends single probes instead of a stream.
+     */
     void reportUnreachable(long id, SendFailure cause);
 
     /**
@@ -29,12 +33,15 @@ public interface PeerHandler {
     void reportSnapshot(long id, boolean arrived);
 
     /**
-     * Called when a connection from the peer has closed and cannot be made again: its process has probably ended. This is only a hint, and may come more than
-     * once.
+     * Called when a connection from the peer has closed and cannot be made again: its process has probably ended. This
+     * is only a hint, and may come more than once.
      */
     void disconnected(long id);
 
-    /** Called when a peer reports that this member was removed from the cluster. The member must stop. May come more than once. */
+    /**
+     * Called when a peer reports that this member was removed from the cluster. The member must stop. May come more
+     * than once.
+     */
     void removed();
 
     /** Called when an invariant of the transport or of a called method is broken. The member must stop. */

@@ -6,7 +6,10 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The open port of a member that has no transport yet. It refuses all requests with a reason, so that peers need not wait for an answer. Thread-safe. */
+/**
+ * The open port of a member that has no transport yet. It refuses all requests with a reason, so that peers need not
+ * wait for an answer. Thread-safe.
+ */
 @ProviderType
 public interface PeerListener extends AutoCloseable {
     /**
@@ -18,8 +21,9 @@ public interface PeerListener extends AutoCloseable {
     Transport open(TransportOptions options, PeerHandler handler, PeerService service);
 
     /**
-     * Starts the loop that will handle the messages of peers. By default it has a thread of its own. A transport may run it on the thread of its connections
-     * instead, so that messages wake only one thread. Close it before the transport.
+     * Starts the loop that will handle the messages of peers. By default it has a thread of its own. A transport may
+     * run it on the thread of its connections instead, so that messages wake only one thread. Close it before the
+     * transport.
      *
      * @param name the name of its thread, if it has one of its own
      * @param failure receives the exception if a task throws; the loop has stopped then

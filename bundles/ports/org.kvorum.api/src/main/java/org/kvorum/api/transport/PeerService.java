@@ -9,8 +9,8 @@ import org.kvorum.api.member.MemberStatus;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Answers the requests of other members. Called on a loop of the transport; must not block. Stages may complete on any thread; a failed one is answered as an
- * internal error.
+ * Answers the requests of other members. Called on a loop of the transport; must not block. Stages may complete on any
+ * thread; a failed one is answered as an internal error.
  */
 @ConsumerType
 public interface PeerService {

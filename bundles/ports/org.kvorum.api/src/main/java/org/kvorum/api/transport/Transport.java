@@ -9,10 +9,11 @@ import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The connections of one member to its peers. Thread-safe; only {@link #start} and {@link #close} block. Calls of one thread take effect in order.
+ * The connections of one member to its peers. Thread-safe; only {@link #start} and {@link #close} block. Calls of one
+ * thread take effect in order.
  *
- * <p>Messages may be lost, even in the middle of a sequence; Raft tolerates that. Messages on one stream arrive in order. A slow peer fills only its own
- * queues.
+ * <p>Messages may be lost, even in the middle of a sequence; Raft tolerates that. Messages on one stream arrive in
+ * order. A slow peer fills only its own queues.
  */
 @ProviderType
 public interface Transport extends AutoCloseable {
@@ -34,8 +35,8 @@ public interface Transport extends AutoCloseable {
     void addPeer(long id, List<String> urls);
 
     /**
-     * Adds a member that is not yet in the membership applied here. The transport can send to it but does not accept its messages. Does nothing if the member
-     * is known. A later {@link #addPeer} replaces it.
+     * Adds a member that is not yet in the membership applied here. The transport can send to it but does not accept
+     * its messages. Does nothing if the member is known. A later {@link #addPeer} replaces it.
      */
     void addRemote(long id, List<String> urls);
 
@@ -58,16 +59,25 @@ public interface Transport extends AutoCloseable {
      */
     void send(List<Message> messages);
 
-    /** Sends a snapshot followed by the database. Closes the source, then reports the outcome to {@link PeerHandler#reportSnapshot}, exactly once. */
+    /**
+     * Sends a snapshot followed by the database. Closes the source, then reports the outcome to
+     * {@link PeerHandler#reportSnapshot}, exactly once.
+     */
     void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database);
 
-    /** Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable without a failure; empty if it is not reachable. */
+    /**
+     * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable without a failure;
+     * empty if it is not reachable.
+     */
     OptionalLong activeSinceNanos(long id);
 
     /** Returns a client that shares this transport's loop; closing it does nothing. */
     PeerClient client();
 
-    /** Stops listening, closes all connections and returns when that is done. Must not be called on a loop of the transport (deadlock). */
+    /**
+     * Stops listening, closes all connections and returns when that is done. Must not be called on a loop of the
+     * transport (deadlock).
+     */
     @Override
     void close();
 }

@@ -16,7 +16,10 @@ public interface TransportFactory {
         return this;
     }
 
-    /** Returns a factory whose connections use TLS as these settings say, for URLs that need it. The default does not support TLS. */
+    /**
+     * Returns a factory whose connections use TLS as these settings say, for URLs that need it. The default does not
+     * support TLS.
+     */
     default TransportFactory securedBy(MemberSettings settings) {
         return this;
     }
@@ -25,7 +28,8 @@ public interface TransportFactory {
      * Listens at the URLs of a member that is starting.
      *
      * @param urls port 0 selects a free port
-     * @throws IOException if it cannot listen on an address, or if a certificate or another file for TLS is missing or not valid; then it listens on none
+     * @throws IOException if it cannot listen on an address, or if a certificate or another file for TLS is missing or
+     *     not valid; then it listens on none
      */
     PeerListener listen(List<String> urls, Environment environment) throws IOException;
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The traffic between members: Raft messages, database snapshots and the requests of etcd's peer port. Implemented by {@code org.kvorum.transport}, called by
- * the member from any thread. The member implements {@link org.kvorum.api.transport.PeerHandler} and {@link org.kvorum.api.transport.PeerService}, which are
- * called on a loop of the transport and must not block.
+ * The traffic between members: Raft messages, database snapshots and the requests of etcd's peer port. Implemented by
+ * {@code org.kvorum.transport}, called by the member from any thread. The member implements
+ * {@link org.kvorum.api.transport.PeerHandler} and {@link org.kvorum.api.transport.PeerService}, which are called on a
+ * loop of the transport and must not block.
  */
 @Export
 @Version("1.0.0")

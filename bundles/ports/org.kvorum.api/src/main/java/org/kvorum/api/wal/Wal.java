@@ -11,16 +11,17 @@ import org.kvorum.raft.Snapshot;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * An open log. One thread at a time. After an {@link IOException}, close the log: it is unknown which data reached the disk until the log is opened again.
+ * An open log. One thread at a time. After an {@link IOException}, close the log: it is unknown which data reached the
+ * disk until the log is opened again.
  */
 @ProviderType
 public interface Wal extends Closeable {
     /**
-     * Appends entries, then the hard state if it is given and differs from the last one. Entries may overwrite the end of the log. The data is durable only
-     * after {@link #sync()}. May start a new segment.
+     * Appends entries, then the hard state if it is given and differs from the last one. Entries may overwrite the end
+     * of the log. The data is durable only after {@link #sync()}. May start a new segment.
      *
-     * <p>A write after unsynced entries and a hard state syncs these first, so that a reader can tell damage from an incomplete write. To save that sync, pass a
-     * hard state only with the last entries of a batch.
+     * <p>A write after unsynced entries and a hard state syncs these first, so that a reader can tell damage from an
+     * incomplete write. To save that sync, pass a hard state only with the last entries of a batch.
      */
     void append(List<Entry> entries, @Nullable HardState hardState) throws IOException;
 
@@ -33,12 +34,16 @@ public interface Wal extends Closeable {
     /** Unlocks the segments that hold only entries up to the index. */
     void release(long index) throws IOException;
 
-    /** Deletes unlocked segments and {@code .snap} files, except for the newest ones to keep; returns the number of deleted files. */
+    /**
+     * Deletes unlocked segments and {@code .snap} files, except for the newest ones to keep; returns the number of
+     * deleted files.
+     */
     int purge() throws IOException;
 
     /**
-     * Frees a small part of the segments that {@link #purge()} has deleted; {@link #close()} frees all. Some file systems delay every sync while they free
-     * space, so the caller should pause between the calls. Any thread may call this method, also during other calls.
+     * Frees a small part of the segments that {@link #purge()} has deleted; {@link #close()} frees all. Some file
+     * systems delay every sync while they free space, so the caller should pause between the calls. Any thread may call
+     * this method, also during other calls.
      *
      * @return whether there is more to free
      */

@@ -25,7 +25,8 @@ public interface WalFactory {
     boolean exists(Disk disk, WalOptions options) throws IOException;
 
     /**
-     * Creates a log with the metadata record and the first entries. Atomic: after a crash there is either no log or a complete one.
+     * Creates a log with the metadata record and the first entries. Atomic: after a crash there is either no log or a
+     * complete one.
      *
      * @param entries the first entries of a founder; empty for a member that joins a cluster
      * @param hardState the hard state for these entries, or {@link HardState#EMPTY}
@@ -41,17 +42,20 @@ public interface WalFactory {
     List<WalSnapshot> validSnapshots(Disk disk, WalOptions options) throws IOException;
 
     /**
-     * Returns the newest snapshot record with a committed index not above {@code upTo}. Reads only the necessary segments, usually just the last one.
+     * Returns the newest snapshot record with a committed index not above {@code upTo}. Reads only the necessary
+     * segments, usually just the last one.
      *
      * @throws WalException if the log is damaged in another place than its end
      */
     Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException;
 
     /**
-     * Opens a log for appending, and reads all entries after the snapshot. Changes no file: only the first write or {@link Wal#sync} cuts off an incomplete
-     * write at the end, keeps a copy of that segment as {@code .broken}, and makes the entries that were read durable.
+     * Opens a log for appending, and reads all entries after the snapshot. Changes no file: only the first write or
+     * {@link Wal#sync} cuts off an incomplete write at the end, keeps a copy of that segment as {@code .broken}, and
+     * makes the entries that were read durable.
      *
-     * @throws WalException if the log is damaged in another place than its end, is locked by another process, or has no such snapshot record
+     * @throws WalException if the log is damaged in another place than its end, is locked by another process, or has no
+     *     such snapshot record
      */
     WalRecovery open(Disk disk, WalOptions options, WalSnapshot start) throws IOException;
 

@@ -13,7 +13,8 @@ import org.kvorum.raft.HardState;
  * @param metadata the metadata record
  * @param hardState the last hard state
  * @param entries the entries after the snapshot, without gaps
- * @param snapshots the snapshot records in the segments that were read, oldest first; the last ones may not be committed
+ * @param snapshots the snapshot records in the segments that were read, oldest first; the last ones may not be
+ *     committed
  */
 public record WalRecovery(
         Wal wal, Bytes metadata, HardState hardState, List<Entry> entries, List<WalSnapshot> snapshots) {

@@ -5,7 +5,10 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Decides which keys a caller may watch. Called by the thread that creates a watch, and on the hub's loop; must be thread-safe and must not block. */
+/**
+ * Decides which keys a caller may watch. Called by the thread that creates a watch, and on the hub's loop; must be
+ * thread-safe and must not block.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface WatchAccess {

@@ -6,18 +6,24 @@ import org.osgi.annotation.versioning.ProviderType;
 /** All watchers of a member. Thread-safe. */
 @ProviderType
 public interface WatchHub extends AutoCloseable {
-    /** Opens a stream of watchers that sends its messages to the sink. If no bundle with watches is available now, the stream ends at once. */
+    /**
+     * Opens a stream of watchers that sends its messages to the sink. If no bundle with watches is available now, the
+     * stream ends at once.
+     */
     WatchStream open(WatchSink sink);
 
     /**
-     * Runs the task as soon as a new stream would work: now, or when a bundle with watches is available again; never if the hub is closed. After
-     * {@link WatchSink#ended()}, wait this way before you open a new stream.
+     * Runs the task as soon as a new stream would work: now, or when a bundle with watches is available again; never if
+     * the hub is closed. After {@link WatchSink#ended()}, wait this way before you open a new stream.
      */
     default void whenOpen(Runnable task) {
         task.run();
     }
 
-    /** Ends the watchers whose callers have lost their permission. Must be called after each change of permissions, before later changes of keys are published. */
+    /**
+     * Ends the watchers whose callers have lost their permission. Must be called after each change of permissions,
+     * before later changes of keys are published.
+     */
     void accessChanged();
 
     /** Returns the numbers of streams, watchers, slow watchers and pending events. */

@@ -6,16 +6,20 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** Receives the messages of a stream. Called on the hub's loop only, except {@link #hold}; must not block. */
 @ConsumerType
 public interface WatchSink {
-    /** Returns whether the sink can take more messages. After {@code false}, the hub holds events back until {@link WatchStream#ready()} is called. */
+    /**
+     * Returns whether the sink can take more messages. After {@code false}, the hub holds events back until
+     * {@link WatchStream#ready()} is called.
+     */
     boolean isReady();
 
     /** Receives a message. Control messages (created, canceled) may come even if the sink is not ready. */
     void send(WatchMessage message);
 
     /**
-     * Counts memory that the hub uses for this stream; a negative number releases it. Returns {@code false}, and counts nothing, if there is not enough: the hub
-     * then refuses the new watcher, or ends a stream whose requests pile up. The sink releases the rest itself when the stream is closed. A sink that wraps
-     * another one must pass this on. Thread-safe.
+     * Counts memory that the hub uses for this stream; a negative number releases it. Returns {@code false}, and counts
+     * nothing, if there is not enough: the hub then refuses the new watcher, or ends a stream whose requests pile up.
+     * The sink releases the rest itself when the stream is closed. A sink that wraps another one must pass this on.
+     * Thread-safe.
      */
     default boolean hold(long bytes) {
         return true;
@@ -25,7 +29,8 @@ public interface WatchSink {
     default void flush() {}
 
     /**
-     * Called once if the hub ends the stream, for example because its bundle is replaced. No more messages follow; open a new stream at the next revision.
+     * Called once if the hub ends the stream, for example because its bundle is replaced. No more messages follow; open
+     * a new stream at the next revision.
      */
     default void ended() {}
 }

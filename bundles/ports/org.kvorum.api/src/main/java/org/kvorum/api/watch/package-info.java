@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Watches: streams of past and future changes. Implemented by {@code org.kvorum.watch}, called by the edge, by locks and by in-process clients. A hub works
- * on its own loop; a slow stream delays no other stream.
+ * Watches: streams of past and future changes. Implemented by {@code org.kvorum.watch}, called by the edge, by locks
+ * and by in-process clients. A hub works on its own loop; a slow stream delays no other stream.
  */
 @Export
 @Version("1.0.0")

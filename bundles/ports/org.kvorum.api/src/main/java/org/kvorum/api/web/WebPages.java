@@ -5,19 +5,23 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Answers HTTP requests. Register it as a service with the property {@link #PATH}, and the members serve it on their client ports; with the property
- * {@link org.kvorum.api.member.Member#NAME}, only that member does. Called on event loops; must not block. Thread-safe.
+ * Answers HTTP requests. Register it as a service with the property {@link #PATH}, and the members serve it on their
+ * client ports; with the property {@link org.kvorum.api.member.Member#NAME}, only that member does. Called on event
+ * loops; must not block. Thread-safe.
  */
 @ConsumerType
 @FunctionalInterface
 public interface WebPages {
-    /** Service property: the path of the pages, as in {@code /console}. Requests for this path and for everything below it are answered. */
+    /**
+     * Service property: the path of the pages, as in {@code /console}. Requests for this path and for everything below
+     * it are answered.
+     */
     String PATH = "kvorum.web.path";
 
     /**
-     * Service property: the title of an additional page of the console, whose {@link #PATH} must be below {@code /console/more/}. The console loads
-     * {@code page.js} from there, a module of JavaScript whose default export is the class of a custom element. It can import {@code lit},
-     * {@code /console/ui.js} and {@code /console/api.js}.
+     * Service property: the title of an additional page of the console, whose {@link #PATH} must be below
+     * {@code /console/more/}. The console loads {@code page.js} from there, a module of JavaScript whose default export
+     * is the class of a custom element. It can import {@code lit}, {@code /console/ui.js} and {@code /console/api.js}.
      */
     String TITLE = "kvorum.console.title";
 

@@ -9,8 +9,8 @@ import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 
 /**
- * A loop without a thread and without a simulation, for tests of one part. It runs each task at once on the thread that brings it, one after the other. Timers
- * never fire. Any thread.
+ * A loop without a thread and without a simulation, for tests of one part. It runs each task at once on the thread that
+ * brings it, one after the other. Timers never fire. Any thread.
  */
 public final class InlineEventLoop implements EventLoop {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

@@ -3,7 +3,10 @@ package org.kvorum.env.sim;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Called before each task. The order and the time of the tasks identify a run, so two runs of the same seed can be compared. */
+/**
+ * Called before each task. The order and the time of the tasks identify a run, so two runs of the same seed can be
+ * compared.
+ */
 @ConsumerType
 @FunctionalInterface
 public interface LoopObserver {

@@ -25,9 +25,9 @@ import org.kvorum.api.env.DiskLockedException;
 /**
  * An in-memory disk with the worst behaviour that a real disk may have.
  *
- * <p>After {@link #crash}, each 512-byte sector that was written since the last sync of its file is randomly kept or lost, and so is the file's size. Of the
- * creations, renames and deletions since the last sync of their directory, a random number of the first ones is kept. Files are sparse; space is counted in
- * sectors.
+ * <p>After {@link #crash}, each 512-byte sector that was written since the last sync of its file is randomly kept or
+ * lost, and so is the file's size. Of the creations, renames and deletions since the last sync of their directory, a
+ * random number of the first ones is kept. Files are sparse; space is counted in sectors.
  *
  * <p>Thread-safe.
  */
@@ -85,7 +85,10 @@ public final class MemoryDisk implements Disk {
         return sectors(root) * SectorFile.SECTOR_BYTES;
     }
 
-    /** Simulates a power failure after this number of changing steps: all later steps throw {@link PowerFailure} until {@link #crash} is called. */
+    /**
+     * Simulates a power failure after this number of changing steps: all later steps throw {@link PowerFailure} until
+     * {@link #crash} is called.
+     */
     public synchronized void cutPowerAfter(long changes) {
         changesLeft = changes;
     }
@@ -96,8 +99,8 @@ public final class MemoryDisk implements Disk {
     }
 
     /**
-     * Gives up the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and later syncs succeed without writing it. It is
-     * gone when the process ends.
+     * Gives up the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and
+     * later syncs succeed without writing it. It is gone when the process ends.
      */
     public synchronized void abandonUnsynced(Path file) {
         if (find(file) instanceof SectorFile content) {
@@ -133,8 +136,8 @@ public final class MemoryDisk implements Disk {
     }
 
     /**
-     * Changes a file behind the back of the process, at once and durably, as a bad disk or an operator does. Creates the file and its directories if they are
-     * missing. Not a step.
+     * Changes a file behind the back of the process, at once and durably, as a bad disk or an operator does. Creates
+     * the file and its directories if they are missing. Not a step.
      *
      * @param content the new content; {@code null} deletes the file
      */
@@ -169,7 +172,10 @@ public final class MemoryDisk implements Disk {
         return powerOff;
     }
 
-    /** Simulates a power failure and a restart: unsynced data is lost or torn, locks are released, and open files become unusable. */
+    /**
+     * Simulates a power failure and a restart: unsynced data is lost or torn, locks are released, and open files become
+     * unusable.
+     */
     public synchronized void crash(RandomGenerator random) {
         powerCycle++;
         powerOff = false;
@@ -183,7 +189,9 @@ public final class MemoryDisk implements Disk {
         settle(root, random, new IdentityHashMap<>());
     }
 
-    /** Simulates the end of the process that uses the disk: locks are released and files closed; all written data stays. */
+    /**
+     * Simulates the end of the process that uses the disk: locks are released and files closed; all written data stays.
+     */
     synchronized void forgetProcess() {
         powerCycle++;
         locked.clear();

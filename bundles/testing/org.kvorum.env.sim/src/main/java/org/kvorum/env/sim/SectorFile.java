@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a file in sectors: as programs see it, and as it is on the disk. Missing sectors are zero; sector arrays are immutable. */
+/**
+ * The content of a file in sectors: as programs see it, and as it is on the disk. Missing sectors are zero; sector
+ * arrays are immutable.
+ */
 final class SectorFile {
     static final int SECTOR_BYTES = 512;
 

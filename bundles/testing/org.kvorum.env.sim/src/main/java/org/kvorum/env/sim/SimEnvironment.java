@@ -113,7 +113,10 @@ public final class SimEnvironment implements Environment {
         clockRate = rate;
     }
 
-    /** Sets a function that returns, for the name of a loop, how many nanoseconds the loop stays busy after the task that it has just run. */
+    /**
+     * Sets a function that returns, for the name of a loop, how many nanoseconds the loop stays busy after the task
+     * that it has just run.
+     */
     public void setTaskTime(ToLongFunction<String> nanos) {
         taskNanos = nanos;
     }
@@ -141,7 +144,10 @@ public final class SimEnvironment implements Environment {
         loops.forEach(loop -> loop.stallUntil(until));
     }
 
-    /** Kills the process, like {@code kill -9}: no more tasks run, the disk keeps all written data, and locks are released. */
+    /**
+     * Kills the process, like {@code kill -9}: no more tasks run, the disk keeps all written data, and locks are
+     * released.
+     */
     public void kill() {
         loops.forEach(SimEventLoop::kill);
         loops.clear();

@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the loops of many members on one thread in virtual time. The seed decides which of the ready loops runs next: the same seed always gives the same run,
- * another seed another interleaving. Time advances only when no loop is ready, so a task takes no time unless its machine says so
- * ({@link SimEnvironment#setTaskTime}).
+ * Runs the loops of many members on one thread in virtual time. The seed decides which of the ready loops runs next:
+ * the same seed always gives the same run, another seed another interleaving. Time advances only when no loop is ready,
+ * so a task takes no time unless its machine says so ({@link SimEnvironment#setTaskTime}).
  */
 public final class Simulation {
     private static final LoopObserver NOBODY = (loop, nanos) -> {};
@@ -99,8 +99,8 @@ public final class Simulation {
     }
 
     /**
-     * Makes the current loop busy for this time: its next tasks wait, and messages that it sends from now on arrive afterwards, while other loops continue.
-     * Call it from a task, for example in the hook of a slow disk.
+     * Makes the current loop busy for this time: its next tasks wait, and messages that it sends from now on arrive
+     * afterwards, while other loops continue. Call it from a task, for example in the hook of a slow disk.
      */
     public void stall(Duration duration) {
         if (current == null) {

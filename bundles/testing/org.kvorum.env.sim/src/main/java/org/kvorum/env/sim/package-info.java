@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A simulated environment for complete members: virtual time, one thread, randomness from a seed, and a disk that loses unsynced data. Used by simulations
- * and tests, never part of the distribution. Everything runs on the thread of the {@link org.kvorum.env.sim.Simulation}; only
- * {@link org.kvorum.env.sim.MemoryDisk} is thread-safe.
+ * A simulated environment for complete members: virtual time, one thread, randomness from a seed, and a disk that loses
+ * unsynced data. Used by simulations and tests, never part of the distribution. Everything runs on the thread of the
+ * {@link org.kvorum.env.sim.Simulation}; only {@link org.kvorum.env.sim.MemoryDisk} is thread-safe.
  */
 @Export
 @Version("1.0.0")

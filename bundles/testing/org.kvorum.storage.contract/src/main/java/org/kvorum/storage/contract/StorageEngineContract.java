@@ -35,8 +35,8 @@ import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The contract of {@link StorageEngine} as tests. Every engine must pass them: extend this class and return the engine from {@link #engine()}. Tests of
- * durability run only for durable engines.
+ * The contract of {@link StorageEngine} as tests. Every engine must pass them: extend this class and return the engine
+ * from {@link #engine()}. Tests of durability run only for durable engines.
  */
 public abstract class StorageEngineContract {
     private static final long CACHE_BYTES = 32 << 20;
@@ -698,7 +698,10 @@ public abstract class StorageEngineContract {
         }
     }
 
-    /** The free space is as large as the data, or smaller or larger, so a step may not find enough of it for everything that it moves. */
+    /**
+     * The free space is as large as the data, or smaller or larger, so a step may not find enough of it for everything
+     * that it moves.
+     */
     @ParameterizedTest
     @ValueSource(ints = {2_000, 5_000, 7_000, 8_000, 10_000, 13_000})
     void givesSpaceBackWhateverPartIsFree(int deleted) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requirements for storage engines, as tests. The tests of an engine extend {@link org.kvorum.storage.contract.StorageEngineContract}; JUnit runs them on
- * its threads.
+ * The requirements for storage engines, as tests. The tests of an engine extend
+ * {@link org.kvorum.storage.contract.StorageEngineContract}; JUnit runs them on its threads.
  */
 @Export
 @Version("1.0.0")

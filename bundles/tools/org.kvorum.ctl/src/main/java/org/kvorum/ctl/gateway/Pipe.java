@@ -7,7 +7,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/** Forwards the bytes that one side sends to the other side, and reads no faster than that side can take them. Both sides use the same event loop. */
+/**
+ * Forwards the bytes that one side sends to the other side, and reads no faster than that side can take them. Both
+ * sides use the same event loop.
+ */
 final class Pipe extends ChannelInboundHandlerAdapter {
     private final Channel other;
 

@@ -9,7 +9,8 @@ import org.kvorum.text.Url;
  *
  * @param host a name or an address, without brackets
  * @param priority as in an SRV record: lower numbers are tried first
- * @param weight as in an SRV record: the share of the connections among endpoints of the same priority; 0 for all if they take turns
+ * @param weight as in an SRV record: the share of the connections among endpoints of the same priority; 0 for all if
+ *     they take turns
  */
 record Target(String host, int port, int priority, int weight) {
     /**

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Chooses the endpoint of each connection. An endpoint that was not reachable is tried last until the retry delay has passed. Thread-safe. */
+/**
+ * Chooses the endpoint of each connection. An endpoint that was not reachable is tried last until the retry delay has
+ * passed. Thread-safe.
+ */
 final class Targets {
     private final List<Target> all;
     private final boolean weighted;

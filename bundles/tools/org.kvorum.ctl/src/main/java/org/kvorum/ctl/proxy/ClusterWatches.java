@@ -21,7 +21,8 @@ import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /**
- * The watches of the cluster. All watches of one identity share a stream. If it is lost, they continue on another one, each after its last event. Thread-safe.
+ * The watches of the cluster. All watches of one identity share a stream. If it is lost, they continue on another one,
+ * each after its last event. Thread-safe.
  */
 final class ClusterWatches {
     private static final long RETRY_MILLIS = 200;

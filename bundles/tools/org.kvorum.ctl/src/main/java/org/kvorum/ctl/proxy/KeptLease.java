@@ -16,7 +16,10 @@ import org.kvorum.proto.etcdserverpb.LeaseRevokeResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A lease of the proxy, which it renews until the end. If the lease expires, for example because the cluster was not reachable, the proxy gets another one. Thread-safe. */
+/**
+ * A lease of the proxy, which it renews until the end. If the lease expires, for example because the cluster was not
+ * reachable, the proxy gets another one. Thread-safe.
+ */
 final class KeptLease implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeptLease.class);
     private static final int RENEWALS_PER_TTL = 3;
@@ -84,7 +87,9 @@ final class KeptLease implements AutoCloseable {
         }
     }
 
-    /** The lease may expire this long after the request was sent, because the cluster has handled it later than that. */
+    /**
+     * The lease may expire this long after the request was sent, because the cluster has handled it later than that.
+     */
     private synchronized void extend(long lease, long sentNanos, long ttl) {
         id = lease;
         validUntil = sentNanos + TimeUnit.SECONDS.toNanos(ttl);

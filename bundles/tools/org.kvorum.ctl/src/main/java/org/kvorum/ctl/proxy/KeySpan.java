@@ -13,7 +13,8 @@ import org.kvorum.proto.etcdserverpb.TxnRequest;
 /**
  * A {@link KeyRange} for the messages of protobuf-java.
  *
- * @param end empty for one key; otherwise as in the messages of etcd: the first key after the range, or a zero byte for all keys from {@code key} on
+ * @param end empty for one key; otherwise as in the messages of etcd: the first key after the range, or a zero byte for
+ *     all keys from {@code key} on
  */
 record KeySpan(ByteString key, ByteString end) {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

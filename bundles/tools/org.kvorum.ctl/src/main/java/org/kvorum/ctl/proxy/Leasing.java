@@ -30,16 +30,20 @@ import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /**
- * Answers linearizable reads of single keys from memory. Works together with etcd's proxies: a proxy may keep the value of a key while it owns the leasing key,
- * which is the key with the leasing prefix, attached to the lease of the proxy. Every write through a proxy happens only if no other proxy owns a leasing key
- * for it. Otherwise the writer sets the leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
+ * Answers linearizable reads of single keys from memory. Works together with etcd's proxies: a proxy may keep the value
+ * of a key while it owns the leasing key, which is the key with the leasing prefix, attached to the lease of the proxy.
+ * Every write through a proxy happens only if no other proxy owns a leasing key for it. Otherwise the writer sets the
+ * leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
  */
 final class Leasing implements Calls, AutoCloseable {
     private static final ByteString REVOKE = ByteString.copyFromUtf8("REVOKE");
     private static final long TTL_SECONDS = 60;
     private static final long RETRY_MILLIS = 500;
     private static final int KEYS_MAX = 100_000;
-    /** After another proxy has written a key, this proxy does not keep it for this time. Otherwise, readers would delay every write. */
+    /**
+     * After another proxy has written a key, this proxy does not keep it for this time. Otherwise, readers would delay
+     * every write.
+     */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int PAUSES_MAX = 1_000;

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The proxies that clients may use: with a prefix, all that are registered below it in the cluster, otherwise only this one. They take the place of members in
- * answers to clients. A registration is a key with a lease, in the format of etcd's endpoint resolver.
+ * The proxies that clients may use: with a prefix, all that are registered below it in the cluster, otherwise only this
+ * one. They take the place of members in answers to clients. A registration is a key with a lease, in the format of
+ * etcd's endpoint resolver.
  */
 final class ProxyRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyRegistry.class);

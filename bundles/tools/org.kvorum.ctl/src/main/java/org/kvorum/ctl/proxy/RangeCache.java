@@ -11,7 +11,8 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /**
- * The answers of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can be old. Thread-safe.
+ * The answers of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can be
+ * old. Thread-safe.
  */
 final class RangeCache {
     /** The same number as in etcd. */
@@ -77,7 +78,10 @@ final class RangeCache {
         return writes;
     }
 
-    /** Adds the answer to a request that was sent when there were this many writes. Ignores it if there were more since, because it may be older than those. */
+    /**
+     * Adds the answer to a request that was sent when there were this many writes. Ignores it if there were more since,
+     * because it may be older than those.
+     */
     synchronized void add(Key key, Bytes answer, long writesBefore) {
         if (writes == writesBefore && answer.length() <= ANSWER_BYTES_MAX) {
             answers.put(key, new Kept(answer, System.nanoTime()));

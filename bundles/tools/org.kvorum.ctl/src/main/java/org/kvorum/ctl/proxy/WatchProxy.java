@@ -20,8 +20,9 @@ import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /**
- * Serves the watches of all clients. Equal watches share one watch of the cluster, as soon as they have reached the same revision. A client that does not read
- * gets a watch of its own later, so that it delays nobody and needs no memory. Thread-safe.
+ * Serves the watches of all clients. Equal watches share one watch of the cluster, as soon as they have reached the
+ * same revision. A client that does not read gets a watch of its own later, so that it delays nobody and needs no
+ * memory. Thread-safe.
  */
 final class WatchProxy {
     private static final long NO_WATCH = -1;
@@ -33,7 +34,10 @@ final class WatchProxy {
     /** The watches of the cluster. This object's monitor protects them, and the state of all watches. */
     private final Map<Subject, List<SharedWatch>> shared = new HashMap<>();
 
-    /** The keys of a watch and the identity of its client. Watches with equal subjects can share one watch of the cluster. */
+    /**
+     * The keys of a watch and the identity of its client. Watches with equal subjects can share one watch of the
+     * cluster.
+     */
     private record Subject(Identity identity, WatchCreateRequest request) {}
 
     WatchProxy(ClusterWatches cluster, Metrics metrics) {
@@ -50,7 +54,9 @@ final class WatchProxy {
         return new ClientStream(Identity.of(context), responses);
     }
 
-    /** Adds a watch to a shared one that has not sent any event which the client still needs; otherwise opens a new one. */
+    /**
+     * Adds a watch to a shared one that has not sent any event which the client still needs; otherwise opens a new one.
+     */
     private void join(ClientWatch watch) {
         var equal = shared.computeIfAbsent(watch.subject, subject -> new ArrayList<>(1));
         for (var one : equal) {
@@ -200,7 +206,10 @@ final class WatchProxy {
         private final long id;
         private final boolean progressNotify;
 
-        /** The field {@code watch_id} in the encoding of protobuf. A response consists of the shared fields, and this one. */
+        /**
+         * The field {@code watch_id} in the encoding of protobuf. A response consists of the shared fields, and this
+         * one.
+         */
         private final Bytes encodedId;
 
         /** The client does not need events before this revision; 0 if the watch begins now. */

@@ -34,9 +34,10 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Network;
 
 /**
- * Runs rounds of load and faults on one cluster of three. After each round, all faults are ended, the members must agree, and the history is checked:
- * linearizability, serializable reads, watches, leases, durability on each member, and equal hashes. Operations with an unknown outcome may still be executed
- * in the next round, so the next history starts with them.
+ * Runs rounds of load and faults on one cluster of three. After each round, all faults are ended, the members must
+ * agree, and the history is checked: linearizability, serializable reads, watches, leases, durability on each member,
+ * and equal hashes. Operations with an unknown outcome may still be executed in the next round, so the next history
+ * starts with them.
  */
 final class Chaos {
     /** Few entries are kept for lagging members, so that they need snapshots. */

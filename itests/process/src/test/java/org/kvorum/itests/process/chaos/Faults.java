@@ -114,7 +114,10 @@ final class Faults {
         cluster.startAll();
     }
 
-    /** Simulates the loss of a member's disk: the member is removed and replaced by a new one, sometimes as a learner first. */
+    /**
+     * Simulates the loss of a member's disk: the member is removed and replaced by a new one, sometimes as a learner
+     * first.
+     */
     void replace() throws InterruptedException, ExecutionException, TimeoutException {
         boolean learner = random.nextBoolean();
         narrator.tell("replace a member" + (learner ? " by way of a learner" : ""));

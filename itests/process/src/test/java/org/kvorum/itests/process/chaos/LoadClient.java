@@ -33,8 +33,8 @@ import org.kvorum.checker.history.Response;
 import org.kvorum.itests.process.MemberProcess;
 
 /**
- * A client that sends one request after the other to one member and records requests and results, without retries. If the member does not answer, it changes
- * to another one. Runs on its own thread.
+ * A client that sends one request after the other to one member and records requests and results, without retries. If
+ * the member does not answer, it changes to another one. Runs on its own thread.
  */
 final class LoadClient implements Runnable {
     /** The prefix of all keys that the clients of a run use. */

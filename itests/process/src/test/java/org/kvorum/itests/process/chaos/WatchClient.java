@@ -20,8 +20,8 @@ import org.kvorum.checker.history.WatchMessage;
 import org.kvorum.itests.process.MemberProcess;
 
 /**
- * Watches a range. When its stream breaks, it continues at the same place on another member; each stream is a separate watch in the history. Sometimes it
- * disconnects by itself. Runs on its own thread.
+ * Watches a range. When its stream breaks, it continues at the same place on another member; each stream is a separate
+ * watch in the history. Sometimes it disconnects by itself. Runs on its own thread.
  */
 final class WatchClient implements Runnable {
     private static final int POLL_MILLIS = 50;

@@ -29,7 +29,10 @@ final class Asked {
                 .getRevision();
     }
 
-    /** Puts a key through the member, and retries until it succeeds: the first attempt after the loss of a leader may fail. */
+    /**
+     * Puts a key through the member, and retries until it succeeds: the first attempt after the loss of a leader may
+     * fail.
+     */
     static long putSoon(ClusterMember member, String key, String value) {
         return KvorumCluster.await("a put on " + member.name(), () -> Optional.of(put(member, key, value)));
     }

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members with the flags of their unit files, from a user's point of view. Every test leaves all three running. */
+/**
+ * Three members with the flags of their unit files, from a user's point of view. Every test leaves all three running.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterTest {
     private static final long HANDOVER_MILLIS_MAX = 2_000;
@@ -267,7 +269,10 @@ class ClusterTest {
         });
     }
 
-    /** Repeats the check a few times, because an election can spoil it: a busy machine may delay a member for longer than the election timeout. */
+    /**
+     * Repeats the check a few times, because an election can spoil it: a busy machine may delay a member for longer
+     * than the election timeout.
+     */
     private void withoutElection(Callable<Boolean> check) throws Exception {
         boolean succeeded = false;
         for (int tries = 0; tries < TRIES_MAX && !succeeded; tries++) {

@@ -11,8 +11,8 @@ import java.nio.channels.SocketChannel;
 import java.util.regex.Pattern;
 
 /**
- * A connection through the proxy, forwarded by one thread in each direction. The headers of the first request identify the sender, so nothing is forwarded
- * before they have arrived.
+ * A connection through the proxy, forwarded by one thread in each direction. The headers of the first request identify
+ * the sender, so nothing is forwarded before they have arrived.
  */
 final class Connection implements AutoCloseable {
     private static final int PIECE_BYTES = 256 * 1024;

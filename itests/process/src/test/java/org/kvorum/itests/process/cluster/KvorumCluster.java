@@ -52,8 +52,8 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     /**
-     * Creates this number of members without starting them; each knows all others. The election timeout is long enough for a busy machine, unless the flags
-     * change it.
+     * Creates this number of members without starting them; each knows all others. The election timeout is long enough
+     * for a busy machine, unless the flags change it.
      */
     public static KvorumCluster prepare(Path directory, int size, String... flags) {
         var all = Stream.concat(UNHURRIED.stream(), Stream.of(flags)).toArray(String[]::new);

@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A request within the operator's limit is in the log of every member, so every member must be able to store it, now and after a restart. */
+/**
+ * A request within the operator's limit is in the log of every member, so every member must be able to store it, now
+ * and after a restart.
+ */
 class LargeValuesTest {
     private static final int VALUE_BYTES = 18_000_000;
 
@@ -64,7 +67,10 @@ class LargeValuesTest {
         }
     }
 
-    /** Retries until the write succeeds: on a busy machine, a large value can delay the members for so long that they elect a leader again. */
+    /**
+     * Retries until the write succeeds: on a busy machine, a large value can delay the members for so long that they
+     * elect a leader again.
+     */
     private static <T> void write(Supplier<CompletableFuture<T>> request) {
         var unused = KvorumCluster.await("a large write", () -> Optional.of(KvorumCluster.get(request.get())));
     }

@@ -9,8 +9,9 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A block of loopback addresses for one cluster, so that every member can have the standard ports on its own address. No other cluster on this machine uses
- * the block. Outgoing connections use 127.0.0.1, so they cannot take a port that a member needs after a restart.
+ * A block of loopback addresses for one cluster, so that every member can have the standard ports on its own address.
+ * No other cluster on this machine uses the block. Outgoing connections use 127.0.0.1, so they cannot take a port that
+ * a member needs after a restart.
  */
 final class Loopback implements AutoCloseable {
     private static final int RESERVATION_PORT = 2378;

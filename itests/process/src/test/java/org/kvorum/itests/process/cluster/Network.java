@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network between members: a TCP proxy for each advertised peer URL, with a link for each direction of each pair. A link is not a connection: bytes from
- * a to b are in a's requests and in the responses to b. Thread-safe.
+ * The network between members: a TCP proxy for each advertised peer URL, with a link for each direction of each pair. A
+ * link is not a connection: bytes from a to b are in a's requests and in the responses to b. Thread-safe.
  */
 public final class Network implements AutoCloseable {
     /** The name of an unidentified or unknown sender. */

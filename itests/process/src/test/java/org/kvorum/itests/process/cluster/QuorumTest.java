@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The number of members that a cluster can lose, and the effect of losing one more. */
 class QuorumTest {
-    /** The possible errors for a write without a majority: the first one if it was forwarded to a leader, the second one if there was no leader any more. */
+    /**
+     * The possible errors for a write without a majority: the first one if it was forwarded to a leader, the second one
+     * if there was no leader any more.
+     */
     private static final Pattern GIVEN_UP = Pattern.compile("etcdserver: request timed out|context deadline exceeded");
 
     @TempDir

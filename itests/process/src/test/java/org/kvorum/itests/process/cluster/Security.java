@@ -14,8 +14,8 @@ import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TestCertificates.Issued;
 
 /**
- * The security of all clusters of these tests. With {@code -Dkvorum.secure=true}, all connections use TLS, authentication is enabled, and each client is the user
- * {@code root} by its certificate.
+ * The security of all clusters of these tests. With {@code -Dkvorum.secure=true}, all connections use TLS,
+ * authentication is enabled, and each client is the user {@code root} by its certificate.
  */
 public final class Security {
     /** Whether TLS and authentication are in use. */

@@ -133,7 +133,10 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Returns the errors that the browser has logged since the last call, such as violations of the content security policy. */
+    /**
+     * Returns the errors that the browser has logged since the last call, such as violations of the content security
+     * policy.
+     */
     List<String> errors() {
         return StreamSupport.stream(driver.manage().logs().get(LogType.BROWSER).spliterator(), false)
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())

@@ -7,15 +7,17 @@ import org.kvorum.api.client.WatchEvent;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Receives changes of keys in the order of their revisions, each revision once and as a whole, on one thread. A slow listener does not delay others; unread
- * changes stay in the store.
+ * Receives changes of keys in the order of their revisions, each revision once and as a whole, on one thread. A slow
+ * listener does not delay others; unread changes stay in the store.
  *
  * <p>If a listener throws, the exception is logged and the listener is not called again for that revision.
  *
- * <p>A listener can also be registered as a service with {@link #KEY} or {@link #KEY_PREFIX}; then no call of {@code watch} is needed. It receives the
- * changes from one member. If that member goes away, another member of the same cluster, or the same one after its return, continues with the next revision.
- * If the service properties change, the new keys apply from the next unreported revision. To continue after a restart, a listener stores the last revision it
- * has processed and implements {@link #startRevision()}; changes that it received but did not store are reported again.
+ * <p>A listener can also be registered as a service with {@link #KEY} or {@link #KEY_PREFIX}; then no call of
+ * {@code watch} is needed. It receives the changes from one member. If that member goes away, another member of the
+ * same cluster, or the same one after its return, continues with the next revision. If the service properties change,
+ * the new keys apply from the next unreported revision. To continue after a restart, a listener stores the last
+ * revision it has processed and implements {@link #startRevision()}; changes that it received but did not store are
+ * reported again.
  */
 @ConsumerType
 @FunctionalInterface
@@ -23,7 +25,10 @@ public interface WatchListener {
     /** Service property: the keys to watch; {@code String} or {@code String[]}, as UTF-8. */
     String KEY = "kvorum.key";
 
-    /** Service property: prefixes of the keys to watch; {@code String} or {@code String[]}, as UTF-8. The empty prefix matches all keys. */
+    /**
+     * Service property: prefixes of the keys to watch; {@code String} or {@code String[]}, as UTF-8. The empty prefix
+     * matches all keys.
+     */
     String KEY_PREFIX = "kvorum.key.prefix";
 
     /** Service property: whether to report the entries before the changes; {@code Boolean}. */
@@ -41,14 +46,18 @@ public interface WatchListener {
     void changed(long revision, List<WatchEvent> events);
 
     /**
-     * Called when a compaction removed revisions that were not reported yet. The watch continues without them; read the keys to learn their current state.
+     * Called when a compaction removed revisions that were not reported yet. The watch continues without them; read the
+     * keys to learn their current state.
      *
      * @param fromRevision the first revision that may have been missed
      * @param nextRevision the revision at which the watch continues
      */
     default void compacted(long fromRevision, long nextRevision) {}
 
-    /** Called at most once, as the last call, if the watch ends without {@code close}: its member stopped, or it refused the request. */
+    /**
+     * Called at most once, as the last call, if the watch ends without {@code close}: its member stopped, or it refused
+     * the request.
+     */
     default void ended(KvorumException reason) {}
 
     /** Returns the first revision to report to a listener that is a service; 0 to use {@link #START_REVISION}. */
