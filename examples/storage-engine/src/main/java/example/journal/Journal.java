@@ -21,7 +21,7 @@ import org.kvorum.bytes.Bytes;
  *
  * <pre>
  * length of the writes, checksum of that length, checksum of the writes    4 bytes each
- * writes: bucket, key, value                                               each with its length in 4 bytes before it, -1 for a value that was deleted
+ * writes: bucket, key, value    each after its length in 4 bytes; -1 for a deleted value
  * </pre>
  *
  * The length has a checksum of its own, to tell a batch that a crash has cut short (which nobody was told of, and is

@@ -418,7 +418,7 @@ final class CompareCommands {
                 description = "Warm-up before each load. Default: ${DEFAULT-VALUE}")
         private Duration warmup = Duration.ZERO;
 
-        @Option(names = "--plots", paramLabel = "DIR", description = "Also draw speed.svg and memory.svg there")
+        @Option(names = "--plots", paramLabel = "DIR", description = "Also draw speed.png and memory.png there")
         private @Nullable Path plots;
 
         @Override
@@ -450,8 +450,8 @@ final class CompareCommands {
                         .overview(overview(List.of(), "put-1000", "range-1000"), table);
             }
             if (plots != null) {
-                Plots.bars(table, Overview.THROUGHPUT, "-1000", List.of(KVORUM, ETCD), plots.resolve("speed.svg"));
-                Plots.bars(table, Overview.RSS, "idle|put-1000", List.of(KVORUM, ETCD), plots.resolve("memory.svg"));
+                Plots.bars(table, Overview.THROUGHPUT, "-1000", List.of(KVORUM, ETCD), plots.resolve("speed.png"));
+                Plots.bars(table, Overview.RSS, "idle|put-1000", List.of(KVORUM, ETCD), plots.resolve("memory.png"));
             }
             return table;
         }

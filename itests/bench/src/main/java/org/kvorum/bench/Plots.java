@@ -10,20 +10,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.knowm.xchart.BitmapEncoder;
 import org.knowm.xchart.CategoryChart;
 import org.knowm.xchart.CategoryChartBuilder;
 import org.knowm.xchart.VectorGraphicsEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
-import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Metric;
 
-/** Draws measurements as SVG files. */
+/** Draws measurements. */
 final class Plots {
 
     private static final int WIDTH = 900;
@@ -32,7 +32,7 @@ final class Plots {
     private Plots() {}
 
     /**
-     * Draws a bar for each server and row.
+     * Writes a PNG file with a bar for each server and row.
      *
      * @param rows a regular expression that a part of the name of a row must match
      */
@@ -57,10 +57,11 @@ final class Plots {
                 chart.addSeries(server, List.copyOf(medians.keySet()), List.copyOf(medians.values()));
             }
         }
-        save(chart, file);
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        BitmapEncoder.saveBitmap(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG);
     }
 
-    /** Draws the latency in the first seconds after a start, with one line for each server and load. */
+    /** Writes an SVG file with the latency in the first seconds after a start: one line for each server and load. */
     static void latencyBySecond(Measurements seconds, List<String> servers, Path file) throws IOException {
         XYChart chart = new XYChartBuilder()
                 .width(WIDTH)
@@ -90,11 +91,6 @@ final class Plots {
                 }
             }
         }
-        save(chart, file);
-    }
-
-    private static void save(Chart<?, ?> chart, Path file) throws IOException {
-        Files.createDirectories(file.toAbsolutePath().getParent());
         try (OutputStream out = Files.newOutputStream(file)) {
             VectorGraphicsEncoder.saveVectorGraphic(chart, out, VectorGraphicsFormat.SVG);
         }

@@ -6,7 +6,7 @@
  *
  * <pre>
  * member/wal/0000000000000000-0000000000000000.wal      sequence number, index of the first entry that may be in it
- *   crc 0 | metadata | snapshot 0 | entry 1 | entry 2 | hard state | … | 00 00 00 …      one segment, allocated in advance
+ *   crc 0 | metadata | snapshot 0 | entry 1 | entry 2 | hard state | … | 00 00 00 …      one preallocated segment
  * member/wal/0000000000000001-0000000000004e21.wal
  *   crc c | metadata | hard state | entry 4e21 | …      c: the last checksum of the previous segment
  * member/snap/0000000000000002-0000000000002710.snap    term, index

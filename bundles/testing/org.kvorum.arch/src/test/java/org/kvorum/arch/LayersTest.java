@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.arch;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Collectors;
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -31,6 +36,21 @@ final class LayersTest {
         assertThat(BUNDLES)
                 .isNotEmpty()
                 .allMatch(bundle -> Layers.ORDER.contains(bundle.layer()) || Layers.WRAPS.equals(bundle.layer()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "docs/internals/architecture.md"})
+    void thePictureHasEveryBundleInItsLayer(String page) throws IOException {
+        String text = Files.readString(Bundle.ALL.resolve("../" + page));
+        int begin = text.indexOf("\ntesting ");
+        var layers = text.substring(begin + 1, text.indexOf("```", begin)).split("\n(?=\\w)", -1);
+        var words = Stream.of(layers)
+                .map(layer -> List.of(layer.split("[\\s,]+", -1)))
+                .collect(Collectors.toMap(layer -> layer.get(0), layer -> layer));
+        assertThat(BUNDLES)
+                .filteredOn(bundle -> !Layers.WRAPS.equals(bundle.layer()))
+                .allMatch(bundle -> words.getOrDefault(bundle.layer(), List.of())
+                        .contains(bundle.name().replace("org.kvorum.", "")));
     }
 
     @Test

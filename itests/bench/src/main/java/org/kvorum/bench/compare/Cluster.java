@@ -73,6 +73,10 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns the client addresses of the members, in the order of their seats. */
+    int size() {
+        return seats.size();
+    }
+
     List<InetSocketAddress> addresses() {
         return members.stream().map(ServerProcess::address).toList();
     }

@@ -40,7 +40,7 @@ public record Overview(Cold cold, List<String> warm) {
     void run(Cluster cluster, Loads loads, Measurements measurements, Narrator narrator)
             throws IOException, InterruptedException {
         String server = cluster.kind().name();
-        int size = cluster.addresses().size();
+        int size = cluster.size();
         String members = size == 1 ? "" : ", " + size + " members";
         cold.run(
                 cluster,

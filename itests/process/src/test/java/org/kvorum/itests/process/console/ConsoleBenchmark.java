@@ -20,7 +20,7 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
 
 /**
  * Measures the console with a million keys. Not a test, so it runs only by name; docs/reference/benchmarks.md has the
- * command and the results.
+ * command.
  */
 class ConsoleBenchmark {
     private static final int KEYS = Integer.getInteger("kvorum.keys", 1_000_000);
