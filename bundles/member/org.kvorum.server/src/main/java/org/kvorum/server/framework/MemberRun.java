@@ -134,13 +134,17 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             // a component that could not be made is a service without an object
             return null;
         }
+        offer(engine);
+        return engine;
+    }
+
+    private void offer(StorageEngine engine) {
         synchronized (lock) {
-            if (started == null && search == null && !refused && isWanted(engine)) {
+            if (started == null && search == null && !refused && !closing && isWanted(engine)) {
                 inUse = engine.name();
                 begin(parts.with(engine, metrics, this::engines));
             }
         }
-        return engine;
     }
 
     /** Returns whether this engine holds the data, or is configured for a first start. */
@@ -176,6 +180,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
                         .log(
                                 "the bundle of the storage engine has stopped, and so has the member; it starts again when the bundle is back");
             }
+            // Another version of the engine may have been installed before this one was removed.
+            engines().forEach(this::offer);
         }
         context.ungetService(reference);
     }
