@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.shell</artifactId>
 
   <name>org.kvorum.shell</name>
-  <description>Gogo commands for the running system</description>
+  <description>Gogo commands for the running system, and a shell at the terminal or on a socket</description>
 
   <dependencies>
     <dependency>
@@ -23,6 +23,10 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.tls</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
@@ -43,6 +47,21 @@
     <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.gogo.runtime</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.gogo.jline</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.component</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

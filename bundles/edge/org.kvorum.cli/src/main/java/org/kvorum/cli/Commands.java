@@ -2,6 +2,7 @@
 package org.kvorum.cli;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.cli.text.Output;
+import org.kvorum.cli.text.Suggestions;
 import org.kvorum.cli.verb.Call;
 import org.kvorum.cli.verb.Catalogue;
 import org.kvorum.cli.verb.Command;
@@ -37,7 +39,7 @@ public final class Commands {
     }
 
     /**
-     * Returns the commands of a console inside a member. Command lines begin with the command, and the global flags do
+     * Returns the commands of a shell inside a member. Command lines begin with the command, and the global flags do
      * not concern connections.
      */
     public static Commands ofShell() {
@@ -96,6 +98,11 @@ public final class Commands {
                     CommandFailure.ERROR,
                     wrong.text() + "\n" + help.hint(route.path()).stripTrailing());
         }
+    }
+
+    /** Returns {@code ", did you mean X?"} with the names that are nearest to a word; empty if none is near. */
+    public static String suggestion(String word, Collection<String> names) {
+        return Suggestions.of(word, names, "");
     }
 
     /** Returns every command that can be run, sorted by name. */

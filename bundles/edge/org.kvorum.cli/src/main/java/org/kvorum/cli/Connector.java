@@ -10,7 +10,7 @@ public interface Connector {
     /**
      * Creates connections without waiting until they are established.
      *
-     * @param flags of the command, and the global ones; a console has no flags for connections
+     * @param flags of the command, and the global ones; a shell has no flags for connections
      * @throws CommandFailure if the flags contradict each other or name files that cannot be read
      */
     Connections connect(Values flags);

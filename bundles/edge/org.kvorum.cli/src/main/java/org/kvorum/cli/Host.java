@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** The operating system as commands see it, without streams and connections. */
 @ConsumerType
 public interface Host {
-    /** Returns the environment variables; empty for a console, which takes no {@code ETCDCTL_*}. */
+    /** Returns the environment variables; empty for a shell, which takes no {@code ETCDCTL_*}. */
     Map<String, String> variables();
 
     /** Returns the wall-clock time, for log lines. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Runs programs of the operating system, for {@code watch} and {@code lock}. A console inside a member runs none. */
+/** Runs programs of the operating system, for {@code watch} and {@code lock}. A shell inside a member runs none. */
 @ConsumerType
 @FunctionalInterface
 public interface Programs {

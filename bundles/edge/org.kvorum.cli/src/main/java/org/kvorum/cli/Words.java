@@ -15,6 +15,11 @@ public final class Words {
 
     private Words() {}
 
+    /** Returns bytes as a text that commands convert back to the same bytes, even if they are not valid UTF-8. */
+    public static String text(byte[] bytes) {
+        return Utf8.text(ByteString.copyFrom(bytes));
+    }
+
     /** Returns whether the JVM may have replaced bytes of the arguments. */
     public static boolean areIncomplete(List<String> words) {
         return words.stream().anyMatch(word -> word.indexOf(REPLACEMENT) >= 0);

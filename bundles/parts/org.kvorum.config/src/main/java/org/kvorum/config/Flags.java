@@ -216,9 +216,12 @@ final class Flags {
                 .yaml(CLIENT_TLS + "cert-file")
                 .text("key-file", "", "Key file for clients' connections.")
                 .yaml(CLIENT_TLS + "key-file")
-                .text("client-cert-file", "", "Accepted without effect: the member opens no connections to itself.")
+                .text(
+                        "client-cert-file",
+                        "",
+                        "Certificate with which the shell asks other members; --cert-file if empty.")
                 .yaml(CLIENT_TLS + "client-cert-file")
-                .text("client-key-file", "", "Accepted without effect: the member opens no connections to itself.")
+                .text("client-key-file", "", "Private key of --client-cert-file.")
                 .yaml(CLIENT_TLS + "client-key-file")
                 .bool("client-cert-auth", false, "Require certificates of clients.")
                 .yaml(CLIENT_TLS + "client-cert-auth")
@@ -349,20 +352,24 @@ final class Flags {
                 .text(
                         "plugins-dir",
                         "",
-                        "Folder with jars to install at the start, beside those in 'plugins' of the distribution.")
+                        "Folder with jars to install, also while the member runs, beside those in 'plugins' of the distribution.")
                 .text(
                         "config-dir",
                         "",
                         "Folder with *.cfg files that are applied while the member runs; 'conf' of the distribution if empty.")
-                .bool("console", false, "Open a Gogo console at the terminal.")
+                .bool(
+                        "isolate-bundles",
+                        false,
+                        "Give each bundle its own class loader: the start is slower, but libraries can be updated while the process runs.")
+                .bool("shell", false, "Open the shell at the terminal; the member stops when the shell ends.")
                 .text(
-                        "console-listen",
+                        "shell-listen",
                         "",
-                        "Loopback address and port of a Gogo console, such as 127.0.0.1:2399; empty for none.")
+                        "Loopback address and port of the shell, such as 127.0.0.1:2399; empty for none.")
                 .text(
-                        "console-token-file",
+                        "shell-token-file",
                         "",
-                        "File with the token that clients of that console must send first; 'member/kvorum/console.token' in the data directory if empty, created if missing.")
+                        "File with the token that clients of --shell-listen must send first; 'member/kvorum/shell.token' in the data directory if empty, created if missing.")
                 .bool(
                         "console-web",
                         false,

@@ -77,21 +77,22 @@ final class Arguments {
     /** Removes and returns the next word, and fails if none is left. */
     String required(String what) {
         if (rest.isEmpty()) {
-            throw new ShellException("missing: " + what);
+            throw new ShellException(what + " is missing");
         }
         return rest.remove(0);
     }
 
-    List<String> all() {
-        var all = List.copyOf(rest);
-        rest.clear();
-        return all;
+    /** Removes and returns the only word that is left. A command that changes something calls this before it acts. */
+    String last(String what) {
+        var word = required(what);
+        end();
+        return word;
     }
 
     /** Fails if words are left. */
     void end() {
         if (!rest.isEmpty()) {
-            throw new ShellException("unexpected: " + String.join(" ", rest));
+            throw new ShellException("unexpected argument " + String.join(" ", rest));
         }
     }
 }

@@ -4,28 +4,33 @@ package org.kvorum.shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.kvorum.cli.Commands;
 import org.kvorum.config.SettingInfo;
 
-/** Completes command lines for the Tab key. Gogo's terminal calls it by reflection. Thread-safe. */
-public final class Candidates {
-    private static final String SCOPE = "kvorum:";
+/** Completes command lines for the Tab key. Thread-safe. */
+final class Candidates {
     private static final Map<String, List<String>> OWN = new TreeMap<>(Map.of(
-            "config", List.of("list", "get", "set", "reset", "describe", "members"),
-            "discovery", List.of("list"),
-            "raft", List.of("state", "progress", "log"),
-            "storage", List.of("status", "list", "switch"),
-            "top", List.of()));
+            "config",
+            List.of("list", "get", "set", "reset", "describe", "members"),
+            "discovery",
+            List.of("list"),
+            "raft",
+            List.of("state", "progress", "log"),
+            "storage",
+            List.of("status", "list", "switch"),
+            "platform",
+            List.of(),
+            "top",
+            List.of()));
     private static final List<String> WITH_A_FLAG = List.of("get", "set", "reset", "describe");
 
     /** Commands with other names than in kvorumctl, since a command of Gogo is one word without a dash. */
     private static final Map<String, List<String>> ALIASES = Map.of(
             "compact", List.of("compaction"), "movel", List.of("move-leader"), "status", List.of("endpoint", "status"));
 
-    private static final Set<String> COMMON = Set.of("json", "member");
+    private static final List<String> COMMON = List.of("--help", "--json", "--member");
 
     private final Commands commands;
     private final Targets targets;
@@ -36,25 +41,30 @@ public final class Candidates {
     }
 
     /**
-     * Returns the words that are valid at an index. The terminal removes those that do not begin with the typed
-     * letters.
+     * Returns the words that can follow. The terminal removes those that do not begin with the typed letters.
      *
-     * @param words the words of the line, the command first
-     * @param place the index; 0 is the command
+     * @param words the complete words of the line
+     * @param begun the typed letters of the next word
      */
-    public List<String> of(List<String> words, int place) {
-        var before = new ArrayList<>(words.subList(0, Math.min(place, words.size())));
-        if (before.isEmpty()) {
+    List<String> after(List<String> words, String begun) {
+        if (words.isEmpty()
+                || words.equals(List.of("help"))
+                || words.get(words.size() - 1).equals("|")) {
+            return ShellHelp.names();
+        }
+        var command = ShellHelp.scoped(words.get(0)).substring(KvorumCommands.SCOPE.length());
+        var before = new ArrayList<>(words.subList(1, words.size()));
+        boolean flag = begun.startsWith("-");
+        if (OWN.containsKey(command)) {
+            return flag ? COMMON : ofOwn(command, before);
+        }
+        before.addAll(0, ALIASES.getOrDefault(command, List.of(command)));
+        if (!commands.candidates(List.of(before.get(0))).contains(before.get(0))) {
             return List.of();
         }
-        var command = before.get(0).startsWith(SCOPE) ? before.get(0).substring(SCOPE.length()) : before.get(0);
-        if (OWN.containsKey(command)) {
-            return ofOwn(command, before.subList(1, before.size()));
-        }
-        before.remove(0);
-        before.addAll(0, ALIASES.getOrDefault(command, List.of(command)));
-        before.add("");
-        return commands.candidates(before);
+        before.add(flag ? "-" : "");
+        return Stream.concat(commands.candidates(before).stream(), flag ? COMMON.stream() : Stream.of())
+                .toList();
     }
 
     private List<String> ofOwn(String command, List<String> before) {
@@ -76,18 +86,5 @@ public final class Candidates {
                 .distinct()
                 .sorted()
                 .toList();
-    }
-
-    /** Returns the long flags of every command, with those of its subcommands. */
-    Map<String, Set<String>> options() {
-        var options = new TreeMap<String, Set<String>>();
-        for (var command : commands.list()) {
-            var name = command.name().split(" ", 2)[0];
-            var known = options.computeIfAbsent(name, added -> new TreeSet<>(COMMON));
-            command.options().forEach(option -> known.add(option.names().replaceFirst(".*--", "")));
-        }
-        OWN.keySet().forEach(name -> options.put(name, COMMON));
-        ALIASES.forEach((name, words) -> options.put(name, options.getOrDefault(words.get(0), COMMON)));
-        return options;
     }
 }

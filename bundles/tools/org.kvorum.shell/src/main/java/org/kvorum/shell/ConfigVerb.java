@@ -10,8 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.FilterValue;
 import org.kvorum.api.member.Setting;
+import org.kvorum.cli.Commands;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.config.SettingInfo;
+import org.kvorum.text.GoDuration;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -35,12 +37,12 @@ final class ConfigVerb {
     Rows run(String member, Arguments words) {
         return switch (words.next("list")) {
             case "list" -> list(member, words.next(""));
-            case "get" -> list(member, words.required("the name of a flag"), true);
+            case "get" -> list(member, setting(words.last("the name of a flag")).name(), true);
             case "describe" -> describe(words.next(""));
-            case "set" -> set(member, words.required("the name of a flag"), words.required("a value"));
-            case "reset" -> reset(member, words.required("the name of a flag"));
+            case "set" -> set(member, words.required("the name of a flag"), words.last("a value"));
+            case "reset" -> reset(member, words.last("the name of a flag"));
             case "members" -> members();
-            default -> throw new ShellException("usage: " + USAGE);
+            default -> throw new ShellException(ShellHelp.misused("config"));
         };
     }
 
@@ -77,9 +79,7 @@ final class ConfigVerb {
         if (setting.name().endsWith("password") && !value.isEmpty()) {
             return "***";
         }
-        return setting.type().equals("duration")
-                ? Duration.ofNanos(Long.parseLong(value)).toString()
-                : value;
+        return setting.type().equals("duration") ? GoDuration.format(Duration.ofNanos(Long.parseLong(value))) : value;
     }
 
     private Rows describe(String word) {
@@ -105,12 +105,19 @@ final class ConfigVerb {
         return change(member, flag, overrides);
     }
 
-    private void requireLive(String flag) {
-        var setting = settings.describe().stream()
+    private SettingInfo setting(String flag) {
+        var all = settings.describe();
+        return all.stream()
                 .filter(each -> each.name().equals(flag))
                 .findFirst()
-                .orElseThrow(() -> new ShellException("no flag named " + flag));
-        if (!setting.live()) {
+                .orElseThrow(() -> new ShellException("no flag named " + flag
+                        + Commands.suggestion(
+                                flag.replaceFirst("^-+", ""),
+                                all.stream().map(SettingInfo::name).toList())));
+    }
+
+    private void requireLive(String flag) {
+        if (!setting(flag).live()) {
             throw new ShellException(
                     flag + " cannot change while the member runs: set the flag and restart the member");
         }

@@ -17,7 +17,7 @@ final class DiscoveryVerb {
 
     static Rows run(BundleContext context, MemberSettings settings, Arguments words) {
         if (!words.next("list").equals("list")) {
-            throw new ShellException("usage: " + USAGE);
+            throw new ShellException(ShellHelp.misused("discovery"));
         }
         var rows = new Rows("mode", "bundle", "configured");
         for (var reference : modes(context)) {

@@ -7,18 +7,18 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The standard error of a command. Warnings go to the console at once, the text of a failure is kept for the exception,
+ * The standard error of a command. Warnings go to the shell at once, the text of a failure is kept for the exception,
  * and log lines in JSON are dropped, since they repeat what the other lines say.
  */
 final class ErrorStream extends OutputStream {
     private static final String FAILURE = "Error: ";
 
-    private final OutputStream console;
+    private final OutputStream shell;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private final StringBuilder failure = new StringBuilder();
 
-    ErrorStream(OutputStream console) {
-        this.console = console;
+    ErrorStream(OutputStream shell) {
+        this.shell = shell;
     }
 
     @Override
@@ -47,8 +47,8 @@ final class ErrorStream extends OutputStream {
         } else if (text.startsWith(FAILURE)) {
             failure.append(text.substring(FAILURE.length()));
         } else {
-            console.write(text.getBytes(StandardCharsets.UTF_8));
-            console.flush();
+            shell.write(text.getBytes(StandardCharsets.UTF_8));
+            shell.flush();
         }
     }
 

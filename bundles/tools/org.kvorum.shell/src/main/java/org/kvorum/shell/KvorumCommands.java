@@ -10,13 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.apache.felix.service.command.Process;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.telemetry.Exposition;
+import org.kvorum.cli.Connector;
+import org.kvorum.cli.Streams;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -24,6 +26,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /**
  * The commands of the scope {@code kvorum}. Those of kvorumctl take its arguments and flags and run on the member
@@ -35,6 +38,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
         property = {
             "osgi.command.scope=kvorum",
             "osgi.command.function=alarm",
+            "osgi.command.function=auth",
             "osgi.command.function=check",
             "osgi.command.function=compact",
             "osgi.command.function=compaction",
@@ -42,6 +46,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
             "osgi.command.function=defrag",
             "osgi.command.function=del",
             "osgi.command.function=discovery",
+            "osgi.command.function=downgrade",
             "osgi.command.function=elect",
             "osgi.command.function=endpoint",
             "osgi.command.function=get",
@@ -49,24 +54,38 @@ import org.osgi.service.component.annotations.ReferencePolicy;
             "osgi.command.function=lock",
             "osgi.command.function=member",
             "osgi.command.function=movel",
+            "osgi.command.function=platform",
             "osgi.command.function=put",
             "osgi.command.function=raft",
+            "osgi.command.function=role",
             "osgi.command.function=snapshot",
             "osgi.command.function=status",
             "osgi.command.function=storage",
             "osgi.command.function=top",
             "osgi.command.function=txn",
+            "osgi.command.function=user",
             "osgi.command.function=watch"
         })
 public final class KvorumCommands {
+    /** What the full names of the commands begin with. */
+    static final String SCOPE = "kvorum:";
+
+    /** The session variable with {@link Passwords}. */
+    static final String PASSWORDS = ".kvorum.passwords";
+
+    private static final String HELP = "--help";
     private static final String MEMBER = "kvorum.member";
 
     private final BundleContext context;
     private final Targets targets;
+    private final ServiceComponentRuntime components;
     private final Environment environment;
     private final KvorumctlRun kvorumctl;
     private final ConfigVerb config;
     private final ConcurrentMap<String, Exposition> expositions = new ConcurrentHashMap<>();
+
+    /** Asks the user of a session for a password, without an echo. */
+    record Passwords(UnaryOperator<String> question) {}
 
     /** Creates the commands. Gogo finds the service by its properties. */
     @Activate
@@ -74,7 +93,9 @@ public final class KvorumCommands {
             BundleContext context,
             @Reference Targets targets,
             @Reference Environment environment,
-            @Reference ConfigurationAdmin admin) {
+            @Reference ConfigurationAdmin admin,
+            @Reference ServiceComponentRuntime components) {
+        this.components = components;
         this.context = context;
         this.targets = targets;
         this.environment = environment;
@@ -97,6 +118,12 @@ public final class KvorumCommands {
         member(session, "alarm", words);
     }
 
+    /** Runs {@code auth status}, {@code enable} and {@code disable}. */
+    @Descriptor("auth status | enable | disable")
+    public void auth(CommandSession session, String[] words) {
+        member(session, "auth", words);
+    }
+
     /** Runs {@code check perf} and {@code datascale}. */
     @Descriptor("check perf | datascale [--load s|m|l|xl]: measures speed or memory under load, for a minute or more")
     public void check(CommandSession session, String[] words) {
@@ -106,7 +133,7 @@ public final class KvorumCommands {
     /** Runs {@code compaction}. */
     @Descriptor("compact REVISION: forgets the history before a revision")
     public void compact(CommandSession session, String[] words) {
-        member(session, "compaction", words);
+        kvorumctl(session, List.of("compaction"), typed("compact", words));
     }
 
     /** Runs {@code compaction}. */
@@ -118,7 +145,7 @@ public final class KvorumCommands {
     /** Shows and changes settings. */
     @Descriptor(ConfigVerb.USAGE)
     public void config(CommandSession session, String[] words) {
-        own(session, words, given -> config.run(name(session, given), given));
+        own(session, "config", words, given -> config.run(name(session, given), given));
     }
 
     /** Runs {@code defrag}. */
@@ -136,13 +163,17 @@ public final class KvorumCommands {
     /** Shows the modes of discovery. */
     @Descriptor(DiscoveryVerb.USAGE)
     public void discovery(CommandSession session, String[] words) {
-        own(session, words, given -> {
-            var name = name(session, given);
-            return targets.settings()
-                    .get(name)
-                    .map(settings -> DiscoveryVerb.run(context, settings, given))
-                    .orElseThrow(() -> new ShellException("no member " + name + " in this framework"));
-        });
+        own(
+                session,
+                "discovery",
+                words,
+                given -> DiscoveryVerb.run(context, targets.settingsOf(name(session, given)), given));
+    }
+
+    /** Runs {@code downgrade validate}, {@code enable} and {@code cancel}. */
+    @Descriptor("downgrade validate VERSION | enable VERSION | cancel")
+    public void downgrade(CommandSession session, String[] words) {
+        member(session, "downgrade", words);
     }
 
     /** Runs {@code elect}. */
@@ -185,7 +216,17 @@ public final class KvorumCommands {
     /** Runs {@code move-leader}, which has another name here since Gogo's names have no dashes. */
     @Descriptor("movel ID: makes another member the leader; kvorumctl calls it move-leader")
     public void movel(CommandSession session, String[] words) {
-        member(session, "move-leader", words);
+        kvorumctl(session, List.of("move-leader"), typed("movel", words));
+    }
+
+    /** Shows the engines, discovery modes and plugins. */
+    @Descriptor("platform: shows engines, discovery modes and plugins, and what is wrong with them")
+    public void platform(CommandSession session, String[] words) {
+        own(session, "platform", words, given -> {
+            var name = name(session, given);
+            var member = Optional.ofNullable(targets.members().get(name));
+            return PlatformVerb.run(context, components, targets.settingsOf(name), member);
+        });
     }
 
     /** Runs {@code put}. */
@@ -197,7 +238,13 @@ public final class KvorumCommands {
     /** Shows the state of Raft. */
     @Descriptor(RaftVerb.USAGE)
     public void raft(CommandSession session, String[] words) {
-        own(session, words, given -> RaftVerb.run(target(session, given).member(), given));
+        own(session, "raft", words, given -> RaftVerb.run(target(session, given).member(), given));
+    }
+
+    /** Runs the commands for roles. */
+    @Descriptor("role add | delete | get | list | grant-permission | revoke-permission; more: role --help")
+    public void role(CommandSession session, String[] words) {
+        member(session, "role", words);
     }
 
     /** Runs {@code snapshot save}. */
@@ -209,21 +256,26 @@ public final class KvorumCommands {
     /** Runs {@code endpoint status}. */
     @Descriptor("status: the same as endpoint status")
     public void status(CommandSession session, String[] words) {
-        var all = new ArrayList<>(List.of("status"));
-        all.addAll(Arrays.asList(words));
-        member(session, "endpoint", all.toArray(String[]::new));
+        kvorumctl(session, List.of("endpoint", "status"), typed("status", words));
     }
 
     /** Shows and changes the storage engine. */
     @Descriptor(StorageVerb.USAGE)
     public void storage(CommandSession session, String[] words) {
-        own(session, words, given -> StorageVerb.run(target(session, given).member(), given));
+        own(
+                session,
+                "storage",
+                words,
+                given -> StorageVerb.run(target(session, given).member(), given));
     }
 
     /** Shows the load of a member. */
     @Descriptor(TopVerb.USAGE)
     public void top(CommandSession session, String[] words) {
-        var given = new Arguments(List.of(words));
+        if (explained(session, "top", words)) {
+            return;
+        }
+        var given = new Arguments(typed("top", words));
         var target = target(session, given);
         var page = expositions.get(target.name());
         if (page == null) {
@@ -238,6 +290,12 @@ public final class KvorumCommands {
         member(session, "txn", words);
     }
 
+    /** Runs the commands for users. */
+    @Descriptor("user add | delete | get | list | passwd | grant-role | revoke-role; more: user --help")
+    public void user(CommandSession session, String[] words) {
+        member(session, "user", words);
+    }
+
     /** Runs {@code watch}. */
     @Descriptor("watch KEY [RANGE_END] [--prefix] [--rev REVISION] [--prev-kv]: prints changes until interrupted")
     public void watch(CommandSession session, String[] words) {
@@ -245,15 +303,51 @@ public final class KvorumCommands {
     }
 
     private void member(CommandSession session, String command, String[] words) {
-        var all = new ArrayList<>(List.of(command));
-        all.addAll(Arrays.asList(words));
-        var wanted = Arguments.option(all, "--member");
-        var target = targets.find(wanted.or(() -> variable(session)));
-        kvorumctl.run(all, target, endpoint(target.name()), input(session), output(session), errors(session));
+        kvorumctl(session, List.of(command), typed(command, words));
     }
 
-    private static void own(CommandSession session, String[] words, Function<Arguments, Rows> command) {
-        var given = new Arguments(List.of(words));
+    private void kvorumctl(CommandSession session, List<String> command, List<String> words) {
+        var all = new ArrayList<>(command);
+        all.addAll(words);
+        var wanted = Arguments.option(all, "--member").or(() -> variable(session));
+        // only when a command connects, so that its help needs no member
+        Connector connector = flags -> {
+            var target = targets.find(wanted);
+            return new MemberConnections(targets.settingsOf(target.name()), target.channel(), environment.clock());
+        };
+        var passwords = Optional.ofNullable((Passwords) session.get(PASSWORDS));
+        // without a value, put would take all later lines of the session
+        var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
+        kvorumctl.run(all, connector, passwords, new Streams(in, output(session), errors(session)));
+    }
+
+    /** Returns the arguments as they were typed, also in a shell that has evaluated them, such as that of Karaf. */
+    private static List<String> typed(String command, String[] evaluated) {
+        var process = Process.Utils.current();
+        var typed = process == null
+                ? Optional.<List<String>>empty()
+                : TypedLine.argumentsOf(command, process.job().command().toString());
+        if (typed.isEmpty() && Arrays.asList(evaluated).contains(null)) {
+            throw new ShellException(
+                    "an argument is null, or a variable without a value; for the text itself, use single quotes");
+        }
+        return typed.orElseGet(() -> List.of(evaluated));
+    }
+
+    private static boolean explained(CommandSession session, String command, String[] words) {
+        boolean asked =
+                Arrays.asList(words).contains(HELP) || Arrays.asList(words).contains("-h");
+        if (asked) {
+            output(session).println(ShellHelp.of(command));
+        }
+        return asked;
+    }
+
+    private static void own(CommandSession session, String name, String[] words, Function<Arguments, Rows> command) {
+        if (explained(session, name, words)) {
+            return;
+        }
+        var given = new Arguments(typed(name, words));
         var rows = command.apply(given);
         given.end();
         var out = output(session);
@@ -273,19 +367,14 @@ public final class KvorumCommands {
         return Optional.ofNullable(session.get(MEMBER)).map(Object::toString);
     }
 
-    private String endpoint(String member) {
-        return targets.settings()
-                .get(member)
-                .map(settings -> settings.get(Setting.ADVERTISE_CLIENT_URLS))
-                .filter(urls -> !urls.isEmpty())
-                .map(urls -> urls.get(0))
-                .orElse(member);
+    private static boolean isRedirected() {
+        var process = Process.Utils.current();
+        return process != null && !process.isTty(0);
     }
 
-    /** Returns the input of the pipe, or the keyboard if the command was called from Java and not by Gogo's parser. */
+    /** Returns the input of the pipe, or the keyboard. */
     private static InputStream input(CommandSession session) {
-        var process = Process.Utils.current();
-        return process == null || process.in() == null ? session.getKeyboard() : process.in();
+        return isRedirected() ? Process.Utils.current().in() : session.getKeyboard();
     }
 
     private static PrintStream output(CommandSession session) {

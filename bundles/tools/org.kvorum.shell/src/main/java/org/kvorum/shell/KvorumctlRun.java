@@ -1,29 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.kvorum.api.env.Environment;
 import org.kvorum.cli.Commands;
-import org.kvorum.cli.Connections;
+import org.kvorum.cli.Connector;
 import org.kvorum.cli.Execution;
 import org.kvorum.cli.Host;
 import org.kvorum.cli.Programs;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.Streams;
-import org.kvorum.text.Url;
 
 /** Runs the commands of kvorumctl on a member of this process, over a channel without a socket. */
 final class KvorumctlRun {
@@ -38,28 +28,18 @@ final class KvorumctlRun {
         this.environment = environment;
     }
 
-    Commands commands() {
-        return commands;
-    }
-
     /**
      * Runs a command line and waits until it has ended. An interrupt ends a waiting command.
      *
-     * @param err receives warnings
+     * @param streams the one for errors receives only warnings
      * @throws ShellException with the error of the command, if its exit code is not 0
      */
-    void run(
-            List<String> words,
-            Targets.Target target,
-            String endpoint,
-            InputStream in,
-            OutputStream out,
-            OutputStream err) {
-        var errors = new ErrorStream(err);
+    void run(List<String> words, Connector connector, Optional<KvorumCommands.Passwords> passwords, Streams streams) {
+        var errors = new ErrorStream(streams.errors());
         var execution = new Execution(
-                flags -> new MemberConnections(endpoint, target.channel()),
-                new Streams(in, out, errors),
-                new ShellHost(environment),
+                connector,
+                new Streams(streams.input(), streams.output(), errors),
+                new ShellHost(environment, passwords),
                 new Stop());
         int code = commands.run(styled(words), execution);
         if (code != 0) {
@@ -81,7 +61,7 @@ final class KvorumctlRun {
         return styled;
     }
 
-    private record ShellHost(Environment environment) implements Host {
+    private record ShellHost(Environment environment, Optional<KvorumCommands.Passwords> passwords) implements Host {
         @Override
         public Map<String, String> variables() {
             return Map.of();
@@ -109,52 +89,7 @@ final class KvorumctlRun {
 
         @Override
         public Optional<String> askPassword(String prompt) {
-            return Optional.empty();
-        }
-    }
-
-    /** The channel to the member, and connections to the other members for {@code --cluster}. */
-    private static final class MemberConnections implements Connections {
-        private final String endpoint;
-        private final Channel own;
-        private final Map<String, ManagedChannel> others = new ConcurrentHashMap<>();
-
-        MemberConnections(String endpoint, Channel own) {
-            this.endpoint = endpoint;
-            this.own = own;
-        }
-
-        @Override
-        public List<String> endpoints() {
-            return List.of(endpoint);
-        }
-
-        @Override
-        public Channel any() {
-            return own;
-        }
-
-        @Override
-        public Channel to(String other) {
-            return other.equals(endpoint) ? own : others.computeIfAbsent(other, MemberConnections::open);
-        }
-
-        @Override
-        public String page(String other, String path) throws IOException {
-            var url = other.contains("://") ? other : "http://" + other;
-            try (var page = URI.create(url).resolve(path).toURL().openStream()) {
-                return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-            }
-        }
-
-        private static ManagedChannel open(String url) {
-            var address = url.contains("://") ? Url.parse(url).authority() : url;
-            return NettyChannelBuilder.forTarget(address).usePlaintext().build();
-        }
-
-        @Override
-        public void close() {
-            others.values().forEach(ManagedChannel::shutdownNow);
+            return passwords.map(terminal -> terminal.question().apply(prompt));
         }
     }
 }

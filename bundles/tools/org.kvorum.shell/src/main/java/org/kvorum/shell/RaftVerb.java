@@ -24,7 +24,7 @@ final class RaftVerb {
             case "state" -> state(member);
             case "progress" -> progress(member);
             case "log" -> log(member, words);
-            default -> throw new ShellException("usage: " + USAGE);
+            default -> throw new ShellException(ShellHelp.misused("raft"));
         };
     }
 

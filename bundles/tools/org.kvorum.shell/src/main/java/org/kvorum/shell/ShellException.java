@@ -4,11 +4,18 @@ package org.kvorum.shell;
 import java.io.Serial;
 
 /** The failure of a command, with a message for the user. */
+@SuppressWarnings("OverrideThrowableToString")
 final class ShellException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
     ShellException(String message) {
         super(message, null, false, false);
+    }
+
+    /** Returns only the message, because some shells print this text. */
+    @Override
+    public String toString() {
+        return String.valueOf(getMessage());
     }
 }

@@ -19,11 +19,10 @@ final class StorageVerb {
             case "status" -> status(member);
             case "list" -> list(member);
             case "switch" -> {
-                Answers.of(
-                        member.switchEngine(words.required("the name of an engine"), Caller.process()), SWITCH_SECONDS);
+                Answers.of(member.switchEngine(words.last("the name of an engine"), Caller.process()), SWITCH_SECONDS);
                 yield status(member);
             }
-            default -> throw new ShellException("usage: " + USAGE);
+            default -> throw new ShellException(ShellHelp.misused("storage"));
         };
     }
 

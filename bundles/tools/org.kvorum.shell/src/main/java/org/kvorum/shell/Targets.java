@@ -2,13 +2,13 @@
 package org.kvorum.shell;
 
 import io.grpc.Channel;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberSettings;
 import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -62,6 +62,13 @@ public final class Targets {
         return settings;
     }
 
+    /** Returns the settings of a member, whether it runs or not. */
+    MemberSettings settingsOf(String name) {
+        return settings.get(name)
+                .orElseThrow(
+                        () -> new ShellException("no member " + name + " in this framework; there are: " + names()));
+    }
+
     /** Returns the running members by name. */
     Map<String, Member> members() {
         return new TreeMap<>(members);
@@ -79,7 +86,7 @@ public final class Targets {
         if (member == null) {
             throw new ShellException(
                     settings.names().contains(name)
-                            ? "member " + name + " is not ready: it has no quorum, or its storage engine is missing"
+                            ? "member " + name + " is not ready; 'platform' shows what it waits for"
                             : "no member " + name + " in this framework; there are: " + names());
         }
         if (channel == null) {
@@ -103,7 +110,7 @@ public final class Targets {
                         + names());
     }
 
-    private List<String> names() {
-        return settings.names();
+    private String names() {
+        return String.join(", ", settings.names());
     }
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The console of a running member: Gogo commands of the scope {@code kvorum}, and a socket for remote use. */
+/**
+ * Gogo commands of the scope {@code kvorum}, which work in any Gogo shell, and Kvorum's own shell at the terminal and
+ * on a socket.
+ */
 @NullMarked
 package org.kvorum.shell;
 

@@ -21,44 +21,42 @@ final class CandidatesTest {
 
     @Test
     void completesCommandsOfKvorumctl() {
-        assertThat(candidates.of(List.of("member", ""), 1))
+        assertThat(candidates.after(List.of("member"), ""))
                 .contains("add", "promote")
                 .doesNotContain("member");
-        assertThat(candidates.of(List.of("kvorum:lease"), 1)).contains("keep-alive");
-        assertThat(candidates.of(List.of("member", "add", ""), 2)).isEmpty();
-        assertThat(candidates.of(List.of("status", ""), 1)).isEmpty();
-        assertThat(candidates.of(List.of("get", "", "more"), 1)).isEmpty();
-        assertThat(candidates.of(List.of(), 0)).isEmpty();
+        assertThat(candidates.after(List.of("kvorum:lease"), "k")).contains("keep-alive");
+        assertThat(candidates.after(List.of("member", "add"), "")).isEmpty();
+        assertThat(candidates.after(List.of("status"), "")).isEmpty();
+        assertThat(candidates.after(List.of("lb"), "")).isEmpty();
+        assertThat(candidates.after(List.of(), "")).contains("put", "platform", "lb", "help");
     }
 
     @Test
     void completesOwnCommands() {
-        assertThat(candidates.of(List.of("raft", ""), 1)).containsExactly("state", "progress", "log");
-        assertThat(candidates.of(List.of("config", "set", ""), 2)).contains("quota-backend-bytes", "name");
-        assertThat(candidates.of(List.of("config", "set", "name", ""), 3)).isEmpty();
-        assertThat(candidates.of(List.of("top", ""), 1)).isEmpty();
+        assertThat(candidates.after(List.of("raft"), "")).containsExactly("state", "progress", "log");
+        assertThat(candidates.after(List.of("config", "set"), "")).contains("quota-backend-bytes", "name");
+        assertThat(candidates.after(List.of("config", "set", "name"), "")).isEmpty();
+        assertThat(candidates.after(List.of("top"), "")).isEmpty();
     }
 
     @Test
     void completesStorageEngines() {
-        assertThat(candidates.of(List.of("storage", "switch", ""), 2)).isEmpty();
+        assertThat(candidates.after(List.of("storage", "switch"), "")).isEmpty();
         var state = new StorageState("xodus", List.of("xodus", "memory"), true, 0, 0, 0, Optional.empty());
         var member = (Member) Proxy.newProxyInstance(
                 Member.class.getClassLoader(),
                 new Class<?>[] {Member.class},
                 (self, method, arguments) -> method.getName().equals("storage") ? state : null);
         targets.addMember(member, Map.of(Member.NAME, "m"));
-        assertThat(candidates.of(List.of("storage", "switch", ""), 2)).containsExactly("memory", "xodus");
+        assertThat(candidates.after(List.of("storage", "switch"), "")).containsExactly("memory", "xodus");
     }
 
     @Test
     void completesLongFlags() {
-        var options = candidates.options();
-        assertThat(options.get("get")).contains("prefix", "from-key", "json", "member");
-        assertThat(options.get("lease")).contains("keys", "once");
-        assertThat(options.get("compact")).isEqualTo(options.get("compaction")).contains("physical");
-        assertThat(options.get("raft")).containsExactlyInAnyOrder("json", "member");
-        assertThat(options.keySet()).contains("movel", "status", "storage");
+        assertThat(candidates.after(List.of("get"), "--")).contains("--prefix", "--from-key", "--json", "--member");
+        assertThat(candidates.after(List.of("lease", "timetolive"), "--k")).contains("--keys");
+        assertThat(candidates.after(List.of("compact"), "-")).contains("--physical");
+        assertThat(candidates.after(List.of("raft"), "-")).containsExactly("--help", "--json", "--member");
     }
 
     private static <T> T nothing(Class<T> type) {

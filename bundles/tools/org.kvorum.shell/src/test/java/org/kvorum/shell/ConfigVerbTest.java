@@ -36,7 +36,7 @@ final class ConfigVerbTest {
         var shown = new ConfigVerb(members, admin())
                 .run("n1", new Arguments(List.of("set", "warning-unary-request-duration", "1s")));
 
-        assertThat(shown.table()).contains("PT1S");
+        assertThat(shown.table()).contains("  1s  ");
         assertThat(kept.get("warning-unary-request-duration")).isEqualTo("1s");
         assertThat(kept.get("cors")).isEqualTo("http://a:1,http://b:1");
         assertThat(kept.get(FILE)).as("of no concern here").isEqualTo("n1.cfg");

@@ -9,15 +9,15 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class ErrorStreamTest {
-    private final ByteArrayOutputStream console = new ByteArrayOutputStream();
-    private final ErrorStream errors = new ErrorStream(console);
+    private final ByteArrayOutputStream shell = new ByteArrayOutputStream();
+    private final ErrorStream errors = new ErrorStream(shell);
 
     @Test
     void failureIsReturnedWithoutItsLogLine() throws IOException {
         say("{\"level\":\"warn\",\"msg\":\"retrying\"}\nError: etcdserver: no leader\n");
 
         assertThat(errors.failure()).isEqualTo("etcdserver: no leader");
-        assertThat(console.size()).isZero();
+        assertThat(shell.size()).isZero();
     }
 
     @Test
@@ -25,7 +25,7 @@ final class ErrorStreamTest {
         say("Warning: Keys will be ");
         say("deleted.\n");
 
-        assertThat(console.toString(StandardCharsets.UTF_8)).isEqualTo("Warning: Keys will be deleted.\n");
+        assertThat(shell.toString(StandardCharsets.UTF_8)).isEqualTo("Warning: Keys will be deleted.\n");
         assertThat(errors.failure()).isEmpty();
     }
 
@@ -34,7 +34,7 @@ final class ErrorStreamTest {
         say("Error: unknown flag: --x\nUsage:\n  get [flags]\n\n");
 
         assertThat(errors.failure()).isEqualTo("unknown flag: --x\nUsage:\n  get [flags]");
-        assertThat(console.size()).isZero();
+        assertThat(shell.size()).isZero();
     }
 
     private void say(String text) throws IOException {

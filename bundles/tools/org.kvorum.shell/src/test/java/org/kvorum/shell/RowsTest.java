@@ -43,7 +43,7 @@ final class RowsTest {
         var words = new Arguments(List.of("log", "now"));
         assertThat(words.next("")).isEqualTo("log");
 
-        assertThatThrownBy(words::end).hasMessage("unexpected: now");
+        assertThatThrownBy(words::end).hasMessage("unexpected argument now");
         assertThatThrownBy(() -> new Arguments(List.of("--count", "x")).number("--count", 1))
                 .hasMessage("--count takes a whole number, not \"x\"");
         assertThatThrownBy(() -> new Arguments(List.of("--member"))).hasMessage("--member needs a value");

@@ -15,7 +15,7 @@ public final class GlobalFlags {
 
     private GlobalFlags() {}
 
-    /** Returns the flags of a console, which has no connections to choose. */
+    /** Returns the flags of a shell, which has no connections to choose. */
     public static List<Flag> ofShell() {
         return List.of(WRITE_OUT, HEX, COMMAND_TIMEOUT);
     }

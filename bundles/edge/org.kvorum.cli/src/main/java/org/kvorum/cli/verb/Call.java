@@ -37,7 +37,7 @@ public final class Call implements AutoCloseable {
     /**
      * Creates a run.
      *
-     * @param program its name; empty for a console
+     * @param program its name; empty for a shell
      * @param execution its environment
      * @param words the parsed flags and arguments
      * @param raw the words after the name of the command, not parsed
@@ -97,6 +97,22 @@ public final class Call implements AutoCloseable {
         if (arguments().size() > count) {
             throw CommandFailure.badArguments(
                     "unexpected argument " + GoQuote.quote(arguments().get(count)));
+        }
+    }
+
+    /** Returns whether the command runs in a shell inside a member. */
+    boolean isInShell() {
+        return program.isEmpty();
+    }
+
+    /**
+     * In a shell, fails if a command for keys has more than its two arguments. The program ignores them, as etcdctl
+     * does, and so stores only the first word of a value.
+     */
+    void refuseSurplus(List<String> arguments) {
+        if (isInShell() && arguments.size() > 2) {
+            throw CommandFailure.badArguments("unexpected argument " + GoQuote.quote(arguments.get(2))
+                    + "; put single quotes around a key or a value with blanks");
         }
     }
 
@@ -193,7 +209,7 @@ public final class Call implements AutoCloseable {
         Values own = opened().values();
         if (!own.knows("endpoints")) {
             throw new CommandFailure(
-                    CommandFailure.BAD_FEATURE, "a console inside a member cannot connect to other clusters");
+                    CommandFailure.BAD_FEATURE, "a shell inside a member cannot connect to other clusters");
         }
         return open(change.apply(own));
     }

@@ -33,6 +33,7 @@ final class DelVerb implements Verb {
 
     @Override
     public int run(Call call) {
+        call.refuseSurplus(call.arguments());
         DeleteRangeRequest request = request(call, call.arguments(), call.values());
         call.show(new DelReply(call.client().ask(KVGrpc.getDeleteRangeMethod(), request)));
         return 0;

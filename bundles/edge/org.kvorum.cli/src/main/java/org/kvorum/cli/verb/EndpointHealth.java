@@ -3,10 +3,12 @@ package org.kvorum.cli.verb;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.reply.Health;
@@ -20,6 +22,9 @@ import org.kvorum.text.GoDuration;
 
 /** {@code endpoint health}: checks all endpoints concurrently, since one that is down takes until the timeout. */
 final class EndpointHealth implements Verb {
+    private static final Set<Status.Code> NEEDS_A_USER =
+            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
+
     @Override
     public int run(Call call) {
         List<String> endpoints = Endpoints.of(call);
@@ -54,6 +59,9 @@ final class EndpointHealth implements Verb {
         try {
             call.client().askOne(endpoint, KVGrpc.getRangeMethod(), request);
         } catch (StatusRuntimeException refusal) {
+            if (call.isInShell() && NEEDS_A_USER.contains(refusal.getStatus().getCode())) {
+                return ofPage(call, endpoint, start);
+            }
             // a read that is denied has gone through consensus as well
             boolean fine = refusal.getStatus().getCode() == Status.Code.PERMISSION_DENIED;
             error = fine ? "" : GoStatus.told(refusal.getStatus());
@@ -65,6 +73,18 @@ final class EndpointHealth implements Verb {
             error = alarms(call, endpoint);
         }
         return new Health(endpoint, error.isEmpty(), took, error);
+    }
+
+    /** A shell has no user on other members. The page needs none, and also checks a read and the alarms. */
+    private static Health ofPage(Call call, String endpoint, long start) {
+        String error = "";
+        try {
+            call.client().page(endpoint, "/health");
+        } catch (IOException failure) {
+            error = String.valueOf(failure.getMessage());
+        }
+        return new Health(
+                endpoint, error.isEmpty(), GoDuration.format(Duration.ofNanos(call.nanoTime() - start)), error);
     }
 
     private static String alarms(Call call, String endpoint) {

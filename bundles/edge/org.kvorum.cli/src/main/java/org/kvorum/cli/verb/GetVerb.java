@@ -51,6 +51,7 @@ final class GetVerb implements Verb {
 
     @Override
     public int run(Call call) {
+        call.refuseSurplus(call.arguments());
         Values flags = call.values();
         RangeRequest request = request(call.arguments(), flags);
         RangeResponse response = flags.is("stream")

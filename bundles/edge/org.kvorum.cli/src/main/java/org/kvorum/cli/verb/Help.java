@@ -24,8 +24,8 @@ public final class Help {
             kvorumctl --endpoints localhost:2379 member list   # ask another server
             """.lines().toList();
 
-    /** A console has no programs to run, no pipes of a POSIX shell, and no servers or users to choose. */
-    private static final Pattern NOT_FOR_CONSOLES = Pattern.compile("[|&$>]| -- |--endpoints|--user ");
+    /** A shell has no programs to run, no pipes of a POSIX shell, and no servers or users to choose. */
+    private static final Pattern NOT_FOR_SHELLS = Pattern.compile("[|&$>]| -- |--endpoints|--user ");
 
     private static final Pattern COMMENT = Pattern.compile(" +# ");
 
@@ -35,7 +35,7 @@ public final class Help {
     /**
      * Creates the help of a program.
      *
-     * @param program its name, which begins every command line; empty for a console
+     * @param program its name, which begins every command line; empty for a shell
      * @param global the flags that every command takes
      */
     public Help(String program, List<Flag> global) {
@@ -147,7 +147,7 @@ public final class Help {
         return Columns.of(
                 lines.stream()
                         .filter(line -> !program.isEmpty()
-                                || !NOT_FOR_CONSOLES.matcher(line).find())
+                                || !NOT_FOR_SHELLS.matcher(line).find())
                         .map(line -> line.replace(Manual.PROGRAM + " ", program.isEmpty() ? "" : program + " "))
                         .map(line -> COMMENT.split(line, 2))
                         .map(parts -> Map.entry(parts[0], parts.length == 1 ? "" : "# " + parts[1]))

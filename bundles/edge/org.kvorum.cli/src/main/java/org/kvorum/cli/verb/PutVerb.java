@@ -35,6 +35,7 @@ final class PutVerb implements Verb {
 
     @Override
     public int run(Call call) {
+        call.refuseSurplus(call.arguments());
         PutRequest request = request(call.arguments(), call.values(), call.input());
         call.show(new PutReply(call.client().ask(KVGrpc.getPutMethod(), request)));
         return 0;

@@ -80,7 +80,9 @@ final class TxnScript {
 
     private ParsedWords read(Command command, List<String> words, String line) {
         try {
-            return new WordReader(command.flags()).read(words);
+            ParsedWords read = new WordReader(command.flags()).read(words);
+            call.refuseSurplus(read.arguments());
+            return read;
         } catch (FlagException wrong) {
             throw invalid("invalid operation: " + line + " (" + wrong.text() + ")");
         }

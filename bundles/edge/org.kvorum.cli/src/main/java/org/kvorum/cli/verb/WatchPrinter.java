@@ -25,7 +25,7 @@ final class WatchPrinter {
     /** Fails if there is a program and the host runs none. */
     static void check(List<String> program, Call call) {
         if (!program.isEmpty() && call.execution().host().programs().isEmpty()) {
-            throw new CommandFailure(CommandFailure.BAD_FEATURE, "a console inside a member runs no programs");
+            throw new CommandFailure(CommandFailure.BAD_FEATURE, "a shell inside a member runs no programs");
         }
     }
 

@@ -12,7 +12,7 @@ final class HelpTest {
     private static final int COLUMNS = 110;
 
     private final Help help = new Help("kvorumctl", GlobalFlags.ofProgram());
-    private final Help ofConsole = new Help("", GlobalFlags.ofShell());
+    private final Help ofShell = new Help("", GlobalFlags.ofShell());
 
     @Test
     void commandHasSummaryUsageExamplesAndFlags() {
@@ -47,11 +47,11 @@ final class HelpTest {
     }
 
     @Test
-    void consoleShowsOnlyExamplesThatWorkThere() {
-        assertThat(ofConsole.of(List.of(PutVerb.command())))
+    void shellShowsOnlyExamplesThatWorkThere() {
+        assertThat(ofShell.of(List.of(PutVerb.command())))
                 .contains("Usage:\n  put [FLAGS] KEY [VALUE]\n", "--command-timeout")
                 .doesNotContain("kvorumctl", "date |");
-        assertThat(ofConsole.of(List.of(LockVerb.command())))
+        assertThat(ofShell.of(List.of(LockVerb.command())))
                 .contains("\n  lock nightly\n")
                 .doesNotContain("backup.sh");
     }

@@ -160,9 +160,12 @@ public record Setting<T>(String flag, Function<String, T> reader) {
     public static final Setting<String> STORAGE_ENGINE = text("storage-engine");
     public static final Setting<String> PLUGINS_DIR = text("plugins-dir");
     public static final Setting<String> CONFIG_DIR = text("config-dir");
-    public static final Setting<Boolean> CONSOLE = bool("console");
-    public static final Setting<String> CONSOLE_LISTEN = text("console-listen");
-    public static final Setting<String> CONSOLE_TOKEN_FILE = text("console-token-file");
+    /** Whether the launcher gives each bundle a class loader of its own. */
+    public static final Setting<Boolean> ISOLATE_BUNDLES = bool("isolate-bundles");
+
+    public static final Setting<Boolean> SHELL = bool("shell");
+    public static final Setting<String> SHELL_LISTEN = text("shell-listen");
+    public static final Setting<String> SHELL_TOKEN_FILE = text("shell-token-file");
     /** Whether the console in the browser is also served to other machines. */
     public static final Setting<Boolean> CONSOLE_WEB = bool("console-web");
 

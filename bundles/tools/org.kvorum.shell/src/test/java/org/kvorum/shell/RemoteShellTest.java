@@ -27,10 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Ticker;
+import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 
-/** Tests the console on a socket with the real Gogo. */
-final class ConsoleTest {
+/** Tests the shell on a socket with the real Gogo. */
+final class RemoteShellTest {
     /**
      * Shared by all tests, since the thread of an interrupted command may reset the streams after its session has
      * ended.
@@ -59,7 +60,7 @@ final class ConsoleTest {
 
         assertThat(talk(token + "\na = 5\necho $a\nnosuch\nexit\n"))
                 .startsWith("token: kvorum> ")
-                .contains("5\n", "Command not found: nosuch")
+                .contains("5\n", "Error: unknown command \"nosuch\"")
                 .endsWith("kvorum> ");
     }
 
@@ -102,7 +103,7 @@ final class ConsoleTest {
     void wrongTokenIsRefused() throws Exception {
         var unused = file();
 
-        assertThat(talk("guess\na = 5\n")).isEqualTo("token: refused\n");
+        assertThat(talk("guess\na = 5\n")).matches("token: refused: .*\n");
     }
 
     @Test
@@ -110,7 +111,7 @@ final class ConsoleTest {
         var unused = file();
 
         // no line feed: the server must not wait for one
-        assertThat(talk("x".repeat(10_000))).isEqualTo("token: refused\n");
+        assertThat(talk("x".repeat(10_000))).matches("token: refused: .*\n");
     }
 
     @Test
@@ -126,19 +127,24 @@ final class ConsoleTest {
 
     @Test
     void connectionAcceptedDuringCloseIsClosed() throws Exception {
-        var token = ConsoleToken.readOrMake(folder.resolve("console.token"));
-        var console = new RemoteConsole(
-                idle(BundleContext.class), new CommandProcessorImpl(STREAMS), idle(Environment.class));
+        var token = ShellToken.readOrMake(folder.resolve("shell.token"));
+        var shell = new RemoteShell(
+                idle(BundleContext.class),
+                new Sessions(
+                        idle(BundleContext.class),
+                        new CommandProcessorImpl(STREAMS),
+                        new Targets(idle(BundleContext.class), new MemberDefinitions(idle(BundleContext.class)))),
+                idle(Environment.class));
         var late = new Socket();
         try (var listener = new ServerSocket() {
             @Override
             public Socket accept() throws IOException {
-                console.close();
+                shell.close();
                 close();
                 return late;
             }
         }) {
-            console.accept(listener, token);
+            shell.accept(listener, token);
         }
 
         assertThat(late.isClosed()).isTrue();
@@ -157,7 +163,7 @@ final class ConsoleTest {
         var file = file();
         var first = Files.readString(file);
 
-        ConsoleToken.readOrMake(file);
+        ShellToken.readOrMake(file);
 
         assertThat(Files.readString(file)).isEqualTo(first).hasSizeGreaterThan(20);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -169,7 +175,7 @@ final class ConsoleTest {
         var file = file();
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
-        assertThatThrownBy(() -> ConsoleToken.readOrMake(file))
+        assertThatThrownBy(() -> ShellToken.readOrMake(file))
                 .isInstanceOf(IOException.class)
                 .hasMessage(file + " can be read by other users: chmod 600 " + file);
     }
@@ -179,12 +185,12 @@ final class ConsoleTest {
         var file = file();
         Files.writeString(file, "\n");
 
-        assertThatThrownBy(() -> ConsoleToken.readOrMake(file)).hasMessageContaining("is empty");
+        assertThatThrownBy(() -> ShellToken.readOrMake(file)).hasMessageContaining("is empty");
     }
 
     private Path file() throws IOException {
-        var file = folder.resolve("console.token");
-        ConsoleToken.readOrMake(file);
+        var file = folder.resolve("shell.token");
+        ShellToken.readOrMake(file);
         return file;
     }
 
@@ -200,13 +206,18 @@ final class ConsoleTest {
             var served = listener.accept();
             var processor = new CommandProcessorImpl(STREAMS);
             processor.addConstant("kvorum", "test");
-            processor.addCommand("test", new Echo(), "echo");
             processor.addCommand("test", waiting, "linger");
             processor.addCommand("test", new Reading(), "read");
-            var token = ConsoleToken.readOrMake(folder.resolve("console.token"));
+            var token = ShellToken.readOrMake(folder.resolve("shell.token"));
             var server = new Thread(() -> {
                 try (served) {
-                    new ConsoleSession(processor, served, token, ticker, task -> new Thread(task).start()).run();
+                    new RemoteSession(
+                                    (in, out) -> new ShellSession(processor, in, out),
+                                    served,
+                                    token,
+                                    ticker,
+                                    task -> new Thread(task).start())
+                            .run();
                 } catch (SocketTimeoutException e) {
                     // the token came too late
                 } catch (IOException e) {
@@ -240,13 +251,7 @@ final class ConsoleTest {
 
     public static final class Reading {
         public Object read(CommandSession session) throws IOException {
-            return "read: " + ConsoleInput.line(session.getKeyboard());
-        }
-    }
-
-    public static final class Echo {
-        public Object echo(Object given) {
-            return given;
+            return "read: " + ConnectionInput.line(session.getKeyboard());
         }
     }
 }

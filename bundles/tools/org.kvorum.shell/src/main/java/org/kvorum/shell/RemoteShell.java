@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +14,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.felix.service.command.CommandProcessor;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Origin;
@@ -29,64 +29,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console on a TCP socket, enabled by {@code --console-listen}. A client authenticates with the token of
- * {@link ConsoleToken}. The protocol is plain text, so that {@code nc} is a sufficient client.
+ * The shell on a TCP socket, enabled by {@code --shell-listen}. A client authenticates with the token of
+ * {@link ShellToken}. The protocol is plain text, so that {@code nc} is a sufficient client.
  */
 @Component(
         service = {},
         immediate = true)
-public final class RemoteConsole {
-    private static final Logger LOG = LoggerFactory.getLogger(RemoteConsole.class);
+public final class RemoteShell {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteShell.class);
     private static final String PREFIX = "kvorum.config.";
     private static final int SESSIONS_MAX = 4;
+    private static final String BUSY =
+            "refused: " + SESSIONS_MAX + " sessions are open, or the process has too few free file descriptors\n";
 
     /** The pause after accept has failed, for example because the process has no free file descriptors. */
     private static final long PAUSE_NANOS = 100_000_000;
 
-    private final CommandProcessor processor;
+    private final Sessions sessions;
     private final Environment environment;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newFixedThreadPool(1 + 2 * SESSIONS_MAX, task -> {
-        var thread = new Thread(task, "kvorum-console");
+        var thread = new Thread(task, "kvorum-shell");
         thread.setDaemon(true);
         return thread;
     });
     private final @Nullable ServerSocket listener;
 
     /**
-     * Opens the socket if it is configured. An invalid configuration is logged, and the member runs without the
-     * console.
+     * Opens the socket if it is configured. An invalid configuration is logged, and the member runs without the shell.
      */
     @Activate
-    public RemoteConsole(
-            BundleContext context, @Reference CommandProcessor processor, @Reference Environment environment) {
-        this.processor = processor;
+    public RemoteShell(BundleContext context, @Reference Sessions sessions, @Reference Environment environment) {
+        this.sessions = sessions;
         this.environment = environment;
-        var address = property(context, Setting.CONSOLE_LISTEN.flag());
+        var address = property(context, Setting.SHELL_LISTEN.flag());
         ServerSocket opened = null;
         if (!address.isEmpty()) {
             var dataDirectory = Path.of(property(context, Setting.DATA_DIR.flag()));
-            var file = property(context, Setting.CONSOLE_TOKEN_FILE.flag());
+            var file = property(context, Setting.SHELL_TOKEN_FILE.flag());
             var path = file.isEmpty()
-                    ? MemberSettings.ownDirectory(dataDirectory).resolve(ConsoleToken.FILE)
+                    ? MemberSettings.ownDirectory(dataDirectory).resolve(ShellToken.FILE)
                     : Path.of(file);
             try {
                 if (file.isEmpty()) {
                     environment.disk().createDirectories(MemberSettings.ownDirectory(dataDirectory));
                 }
-                var token = ConsoleToken.readOrMake(path);
+                var token = ShellToken.readOrMake(path);
                 opened = listen(address);
                 var socket = opened;
                 LOG.atInfo()
                         .addKeyValue("address", socket.getLocalSocketAddress())
                         .addKeyValue("token-file", path)
-                        .log("console listens");
+                        .log("shell listens");
                 threads.execute(() -> accept(socket, token));
             } catch (IOException | IllegalArgumentException e) {
                 LOG.atWarn()
-                        .addKeyValue("console-listen", address)
+                        .addKeyValue("shell-listen", address)
                         .addKeyValue("error", e.getMessage())
-                        .log("console disabled");
+                        .log("shell disabled");
             }
         }
         this.listener = opened;
@@ -102,11 +102,11 @@ public final class RemoteConsole {
         try {
             parsed = HostPort.parse(address);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--console-listen takes HOST:PORT, not \"" + address + "\"", e);
+            throw new IllegalArgumentException("--shell-listen takes HOST:PORT, not \"" + address + "\"", e);
         }
         var host = InetAddress.getByName(parsed.host());
         if (!host.isLoopbackAddress()) {
-            throw new IllegalArgumentException("--console-listen takes a loopback address, not " + parsed.host());
+            throw new IllegalArgumentException("--shell-listen takes a loopback address, not " + parsed.host());
         }
         var socket = new ServerSocket();
         try {
@@ -119,13 +119,13 @@ public final class RemoteConsole {
     }
 
     /** Accepts connections until the socket is closed. */
-    void accept(ServerSocket socket, ConsoleToken token) {
+    void accept(ServerSocket socket, ShellToken token) {
         while (!socket.isClosed()) {
             try {
                 take(socket.accept(), token);
             } catch (IOException e) {
                 // the socket was closed by close(), or the client has disconnected early
-                LOG.atDebug().setCause(e).log("console cannot accept a connection");
+                LOG.atDebug().setCause(e).log("shell cannot accept a connection");
                 if (!socket.isClosed()) {
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }
@@ -133,9 +133,11 @@ public final class RemoteConsole {
         }
     }
 
-    private void take(Socket connection, ConsoleToken token) throws IOException {
+    private void take(Socket connection, ShellToken token) throws IOException {
         if (open.size() == SESSIONS_MAX || !environment.admits(Origin.OPERATION)) {
-            connection.close();
+            try (connection) {
+                connection.getOutputStream().write(BUSY.getBytes(StandardCharsets.UTF_8));
+            }
             return;
         }
         open.add(connection);
@@ -148,11 +150,11 @@ public final class RemoteConsole {
         }
     }
 
-    private void serve(Socket connection, ConsoleToken token) {
+    private void serve(Socket connection, ShellToken token) {
         try (connection) {
-            new ConsoleSession(processor, connection, token, environment.ticker(), threads).run();
+            new RemoteSession(sessions::open, connection, token, environment.ticker(), threads).run();
         } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("console session failed");
+            LOG.atDebug().setCause(e).log("shell session failed");
         } finally {
             open.remove(connection);
         }

@@ -4,30 +4,26 @@ package org.kvorum.shell;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import org.apache.felix.service.command.CommandProcessor;
-import org.apache.felix.service.command.CommandSession;
-import org.apache.felix.service.command.Converter;
-import org.apache.felix.service.command.Job;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiFunction;
 import org.kvorum.api.env.Ticker;
 
 /**
- * A console session on a connection: first the token, then one command on each line until {@code exit} or the end of
- * the connection.
+ * A shell session on a connection: first the token, then one command on each line until {@code exit} or the end of the
+ * connection.
  */
-final class ConsoleSession {
+final class RemoteSession {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    static final String PROMPT = "kvorum> ";
 
-    private final CommandProcessor processor;
+    private final BiFunction<InputStream, OutputStream, ShellSession> sessions;
     private final Socket connection;
-    private final ConsoleToken token;
+    private final ShellToken token;
     private final Ticker ticker;
     private final Executor threads;
 
@@ -37,8 +33,13 @@ final class ConsoleSession {
      * @param ticker measures the timeout of the token
      * @param threads runs one task as long as the session lasts
      */
-    ConsoleSession(CommandProcessor processor, Socket connection, ConsoleToken token, Ticker ticker, Executor threads) {
-        this.processor = processor;
+    RemoteSession(
+            BiFunction<InputStream, OutputStream, ShellSession> sessions,
+            Socket connection,
+            ShellToken token,
+            Ticker ticker,
+            Executor threads) {
+        this.sessions = sessions;
         this.connection = connection;
         this.token = token;
         this.ticker = ticker;
@@ -50,16 +51,15 @@ final class ConsoleSession {
         out.print("token: ");
         out.flush();
         // an unauthenticated client gets neither more memory than a token needs nor more time than the timeout
-        var said = ConsoleInput.line(new InTime(connection, ticker), ConsoleToken.BYTES_MAX + 1);
-        if (said == null || !token.is(said)) {
-            out.println("refused");
+        var said = ConnectionInput.line(new InTime(connection, ticker), ShellToken.BYTES_MAX + 1);
+        if (said == null || !token.is(said.strip())) {
+            out.println("refused: the first line must be the content of the token file");
             return;
         }
         connection.setSoTimeout(0);
-        var input = new ConsoleInput(connection);
-        try (var session = processor.createSession(input.stream(), out, out)) {
-            // only the foreground job: the list of all jobs is not thread-safe, and closing the session ends the others
-            threads.execute(() -> input.pump(() -> interrupt(session.foregroundJob())));
+        var input = new ConnectionInput(connection);
+        try (var session = sessions.apply(input.stream(), out)) {
+            threads.execute(() -> input.pump(session::interrupt));
             serve(session, input.stream(), out);
         } finally {
             input.end();
@@ -100,35 +100,14 @@ final class ConsoleSession {
         }
     }
 
-    private static void serve(CommandSession session, InputStream in, PrintStream out) throws IOException {
-        prompt(out);
-        for (var line = ConsoleInput.line(in); line != null && !line.equals("exit"); line = ConsoleInput.line(in)) {
-            if (!line.isBlank()) {
-                execute(session, line, out);
-            }
-            prompt(out);
-        }
-    }
-
-    private static void interrupt(@Nullable Job job) {
-        if (job != null) {
-            job.interrupt();
-        }
-    }
-
-    private static void prompt(PrintStream out) {
-        out.print(PROMPT);
-        out.flush();
-    }
-
-    private static void execute(CommandSession session, String line, PrintStream out) {
-        try {
-            var result = session.execute(line);
-            if (result != null) {
-                out.println(session.format(result, Converter.INSPECT));
-            }
-        } catch (Exception e) { // a command may throw anything; the user reads it
-            out.println(e.getMessage() == null ? e.toString() : e.getMessage());
-        }
+    private static void serve(ShellSession session, InputStream in, PrintStream out) throws IOException {
+        String line;
+        do {
+            out.print(ShellSession.PROMPT);
+            out.flush();
+            line = ConnectionInput.line(in);
+        } while (line != null
+                && session.execute(line)
+                && !Thread.currentThread().isInterrupted());
     }
 }

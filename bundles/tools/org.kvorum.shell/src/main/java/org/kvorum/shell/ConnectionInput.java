@@ -7,17 +7,17 @@ import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.cli.Words;
 
 /**
- * The input of a console session. A thread of its own reads the connection, so that a closed connection is noticed
- * while a command runs, and interrupts it. The stream is read without a buffer, so that a command such as {@code txn}
- * finds the lines after it.
+ * The input of a shell session. A thread of its own reads the connection, so that a closed connection is noticed while
+ * a command runs, and interrupts it. The stream is read without a buffer, so that a command such as {@code txn} finds
+ * the lines after it.
  */
-final class ConsoleInput {
+final class ConnectionInput {
     private static final int PIECE = 4096;
 
     /**
@@ -31,7 +31,7 @@ final class ConsoleInput {
     private final PipedInputStream unread;
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    ConsoleInput(Socket connection) throws IOException {
+    ConnectionInput(Socket connection) throws IOException {
         this.connection = connection;
         this.unread = new PipedInputStream(said, PIECE);
     }
@@ -51,7 +51,7 @@ final class ConsoleInput {
         for (; next >= 0 && next != '\n' && bytes.size() < bytesMax; next = in.read()) {
             bytes.write(next);
         }
-        return bytes.toString(StandardCharsets.UTF_8).strip();
+        return Words.text(bytes.toByteArray());
     }
 
     InputStream stream() {

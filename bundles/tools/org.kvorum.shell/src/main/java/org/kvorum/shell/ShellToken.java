@@ -16,12 +16,12 @@ import java.util.Set;
 import javax.crypto.KeyGenerator;
 
 /**
- * The secret that authenticates clients of the console. It is stored in a file that only its owner can read; a file
- * that others can read is refused.
+ * The secret that authenticates clients of the shell. It is stored in a file that only its owner can read; a file that
+ * others can read is refused.
  */
-final class ConsoleToken {
+final class ShellToken {
     /** The default name of the file, in the member's own directory. */
-    static final String FILE = "console.token";
+    static final String FILE = "shell.token";
 
     /** The maximum length of a token. */
     static final int BYTES_MAX = 4096;
@@ -31,12 +31,12 @@ final class ConsoleToken {
 
     private final byte[] secret;
 
-    private ConsoleToken(String secret) {
+    private ShellToken(String secret) {
         this.secret = secret.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Reads the token, after creating a random one if the file does not exist. */
-    static ConsoleToken readOrMake(Path file) throws IOException {
+    static ShellToken readOrMake(Path file) throws IOException {
         try {
             Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER));
             Files.writeString(file, fresh() + "\n", StandardOpenOption.WRITE);
@@ -50,7 +50,7 @@ final class ConsoleToken {
         if (secret.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw new IOException(file + " is longer than " + BYTES_MAX + " bytes");
         }
-        return new ConsoleToken(secret);
+        return new ShellToken(secret);
     }
 
     /**

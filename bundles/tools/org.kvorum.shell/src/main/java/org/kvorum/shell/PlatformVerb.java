@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.discovery.Discovery;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.storage.StorageEngine;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+
+/**
+ * {@code platform}: shows the engines, discovery modes and plugins, which of them a member uses, and why one cannot be
+ * used. It needs no running member, because it must explain why there is none.
+ */
+final class PlatformVerb {
+    private static final String IN_USE = "in use";
+    private static final String FAILED = "failed";
+
+    private final BundleContext context;
+    private final ServiceComponentRuntime components;
+    private final Rows rows = new Rows("kind", "name", "state", "detail");
+
+    private PlatformVerb(BundleContext context, ServiceComponentRuntime components) {
+        this.context = context;
+        this.components = components;
+    }
+
+    static Rows run(
+            BundleContext context,
+            ServiceComponentRuntime components,
+            MemberSettings settings,
+            Optional<Member> member) {
+        var verb = new PlatformVerb(context, components);
+        verb.framework();
+        verb.member(settings, member);
+        verb.plugins();
+        verb.idleBundles();
+        return verb.rows;
+    }
+
+    private void framework() {
+        rows.add(
+                "framework",
+                "class loaders",
+                "false".equals(context.getProperty("kvorum.isolated")) ? "shared" : "isolated",
+                context.getBundle(0).getSymbolicName() + " "
+                        + context.getBundle(0).getVersion());
+    }
+
+    private void member(MemberSettings settings, Optional<Member> member) {
+        var engine = member.map(running -> running.storage().engine()).orElseGet(() -> engineOfData(settings));
+        var mode = settings.get(Setting.DISCOVERY_MODE);
+        boolean hasEngine = services(StorageEngine.class, null).stream()
+                .anyMatch(service -> engine.equals(service.getProperty(StorageEngine.NAME)));
+        var cause = hasEngine ? "for a quorum or its discovery, or it has failed: see the log" : "for its engine";
+        rows.add(
+                "member",
+                settings.get(Setting.NAME),
+                member.isPresent() ? "running" : "waiting",
+                member.isPresent() ? settings.get(Setting.DATA_DIR) : cause);
+        choices("engine", StorageEngine.class, StorageEngine.NAME, engine);
+        choices("discovery", Discovery.class, Discovery.MODE, mode);
+    }
+
+    /** After the first start, a file names the engine, and the flag no longer counts. */
+    private static String engineOfData(MemberSettings settings) {
+        var file = settings.ownDirectory().resolve("engine");
+        try {
+            return Files.exists(file)
+                    ? Files.readString(file).strip().split("\\s", 2)[0]
+                    : settings.get(Setting.STORAGE_ENGINE);
+        } catch (IOException e) {
+            throw new ShellException("cannot read " + file + ": " + e.getMessage());
+        }
+    }
+
+    private <T> void choices(String kind, Class<T> port, String property, String chosen) {
+        var found = new ArrayList<>(services(port, null));
+        found.sort(Comparator.comparing(service -> String.valueOf(service.getProperty(property))));
+        for (var service : found) {
+            var name = String.valueOf(service.getProperty(property));
+            var bundle = service.getBundle();
+            if (bundle == null) {
+                // it has just stopped
+                continue;
+            }
+            var problems = problems(bundle);
+            if (problems.isEmpty() && !canBeCreated(service)) {
+                problems = "; its component cannot be created: see the log";
+            }
+            var state = name.equals(chosen) ? IN_USE : "available";
+            rows.add(kind, name, problems.isEmpty() ? state : FAILED, title(bundle) + problems);
+        }
+        if (found.stream().noneMatch(service -> chosen.equals(service.getProperty(property)))) {
+            rows.add(kind, chosen, "missing", "no active bundle brings it: add its jar to a plugin folder");
+        }
+    }
+
+    private boolean canBeCreated(ServiceReference<?> service) {
+        boolean created = context.getService(service) != null;
+        context.ungetService(service);
+        return created;
+    }
+
+    /**
+     * Kvorum's launcher has a service with the jars of the plugin folders, and the problem of each or an empty text.
+     */
+    private void plugins() {
+        for (ServiceReference<?> service : services(Supplier.class, "(kvorum.plugins=true)")) {
+            var jars = (Map<?, ?>) ((Supplier<?>) context.getService(service)).get();
+            context.ungetService(service);
+            jars.forEach((jar, problem) -> plugin((Path) jar, problem.toString()));
+        }
+    }
+
+    private void plugin(Path jar, String problem) {
+        var name = String.valueOf(jar.getFileName());
+        var bundle = context.getBundle(jar.toUri().toString());
+        if (bundle == null || (bundle.getState() != Bundle.ACTIVE && !problem.isEmpty())) {
+            rows.add("plugin", name, FAILED, problem);
+        } else if (bundle.getState() != Bundle.ACTIVE) {
+            rows.add("plugin", name, "stopped", "'start " + bundle.getBundleId() + "' starts it");
+        } else if (!problem.isEmpty()) {
+            rows.add("plugin", name, "outdated", title(bundle) + " runs; the new jar was refused: " + problem);
+        } else {
+            var problems = problems(bundle);
+            rows.add("plugin", name, problems.isEmpty() ? "active" : FAILED, title(bundle) + problems);
+        }
+    }
+
+    private void idleBundles() {
+        for (var bundle : context.getBundles()) {
+            if (String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum.")
+                    && bundle.getState() != Bundle.ACTIVE
+                    && bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null) {
+                rows.add(
+                        "bundle",
+                        bundle.getSymbolicName(),
+                        "stopped",
+                        "'start " + bundle.getBundleId() + "' starts it");
+            }
+        }
+    }
+
+    /** Returns why components of a bundle do not work, each after a semicolon. */
+    private String problems(Bundle bundle) {
+        var text = new StringBuilder();
+        for (var component : components.getComponentDescriptionDTOs(bundle)) {
+            for (var instance : components.getComponentConfigurationDTOs(component)) {
+                if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
+                    text.append("; " + component.name + " has failed: " + rootCause(instance.failure));
+                } else if (instance.state == ComponentConfigurationDTO.SATISFIED && component.immediate) {
+                    text.append("; the class of " + component.name + " cannot be loaded: see the log");
+                }
+                for (var missing : instance.unsatisfiedReferences) {
+                    Stream.of(component.references)
+                            .filter(reference -> reference.name.equals(missing.name))
+                            .forEach(reference -> text.append(
+                                    "; " + component.name + " waits for the service " + reference.interfaceName));
+                }
+            }
+        }
+        return text.toString();
+    }
+
+    private static String rootCause(String trace) {
+        var causes = trace.split("\nCaused by: ", -1);
+        return causes[causes.length - 1].lines().findFirst().orElse("");
+    }
+
+    private static String title(Bundle bundle) {
+        return bundle.getSymbolicName() + " " + bundle.getVersion();
+    }
+
+    private <T> Collection<ServiceReference<T>> services(Class<T> type, @Nullable String filter) {
+        try {
+            return context.getServiceReferences(type, filter);
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError("the filters are constants", e);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.felix.service.command.CommandSession;
+import org.apache.felix.service.command.Function;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.cli.Commands;
+
+/** The help of the shell: the commands by topic, with one line for each. */
+final class ShellHelp {
+    /** An empty line ends a topic. The line of a command begins with two blanks and its name. */
+    private static final String TOPICS = """
+            Keys
+              put KEY VALUE                     Write a key
+              get KEY [--prefix]                Read a key, or several
+              del KEY [--prefix]                Delete a key, or several
+              txn                               Run several operations at once, depending on conditions
+              watch KEY [--prefix]              Print changes until interrupted
+              lease grant|revoke|list|...       Let keys expire
+              lock LOCK                         Hold a lock until interrupted
+              elect ELECTION PROPOSAL           Take part in an election
+
+            Cluster
+              status [--cluster]                Show leader, revision and size
+              member list|add|remove|...        Show and change the members
+              endpoint health|status|hashkv     Check this member, or all with --cluster
+              move-leader ID                    Make another member the leader (also: movel)
+              raft state|progress|log           Show the consensus, the peers of the leader, the log
+              top [-d SECONDS] [-n TIMES]       Show the load by method, user and prefix
+              downgrade validate|enable|cancel  Prepare the cluster for an older version
+
+            Data
+              snapshot save FILE                Save a backup on the member's machine
+              compact REVISION                  Forget the history before a revision (also: compaction)
+              defrag                            Give free space back
+              alarm list|disarm                 Show and end alarms
+              check perf|datascale              Measure speed or memory under load
+
+            Access
+              user add|list|grant-role|...      Manage users
+              role add|list|get|...             Manage roles and their permissions
+              auth status|enable|disable        Turn authentication on and off
+
+            Extensions
+              platform                          Show engines, discovery modes and plugins, and what is wrong
+              storage status|list|switch        Show the storage engine, or move the data to another one
+              discovery list                    Show the discovery modes
+              config list|get|set|reset|...     Show and change settings
+
+            Bundles
+              lb [-s] [WORD]                    List the bundles; -s shows their symbolic names
+              headers BUNDLE                    Show the manifest; BUNDLE is a number or a symbolic name
+              inspect cap|req NAMESPACE BUNDLE  Show what a bundle offers or needs, such as service
+              install JAR                       Add a bundle, until the process ends
+              start BUNDLE                      Start a bundle
+              stop BUNDLE                       Stop a bundle
+              update BUNDLE [JAR]               Load a bundle again, or from another jar
+              uninstall BUNDLE                  Remove a bundle, until the process ends
+              refresh [BUNDLE]                  Restart the bundles that use an updated one
+              resolve [BUNDLE]                  Wire bundles without starting them
+              scr:list                          List the components
+              scr:info NAME                     Show a component, and the services that it waits for
+
+            Shell
+              help [COMMAND|TOPIC]              Explain a command, or list those of a topic
+              grep PATTERN                      Filter a pipe (also: cat, echo, head, sleep, sort, tail, wc)
+              exit                              End the session; at the terminal, this stops the member
+            """;
+
+    private static final String RULES = """
+
+            Words are taken as typed; put quotes around one with blanks. Write blanks around | > < and ;
+            --json prints JSON. --member NAME chooses among several members of this process.""";
+
+    /** The parts of Kvorum's commands that kvorumctl does not have. */
+    private static final String DETAILS = """
+              config list [WORD]                Show the settings whose names contain the word
+              config get FLAG                   Show one setting
+              config set FLAG VALUE             Change a live setting, also for later starts
+              config reset FLAG                 Return to the value of the start
+              config describe [WORD]            Explain flags, and show which are live
+              config members                    List the members of this process
+              raft state                        Show role, term, commit index and voters
+              raft progress                     On the leader: show the log position of each member
+              raft log [--from I] [--count N]   Show entries with type and size, without keys and values
+              storage status                    Show the engine, its sizes, and the progress of a switch
+              storage list                      List the engines
+              storage switch ENGINE             Move the data to another engine while clients are served
+            """;
+
+    /** The commands of Felix that are not listed above are for developers. */
+    private static final List<String> SCOPES = List.of("cm", "felix", "gogo", "osgi", "scr");
+
+    private ShellHelp() {}
+
+    /** Returns the full name that a word has if it is a command of Kvorum. */
+    static String scoped(String word) {
+        var name = word.startsWith(KvorumCommands.SCOPE) ? word.substring(KvorumCommands.SCOPE.length()) : word;
+        return KvorumCommands.SCOPE + (name.equals("move-leader") ? "movel" : name);
+    }
+
+    /** Runs {@code help}. */
+    static @Nullable Object run(CommandSession session, List<Object> arguments) throws Exception {
+        if (arguments.isEmpty()) {
+            return TOPICS + ofPlugins(session) + RULES;
+        }
+        var word = String.valueOf(arguments.get(0));
+        for (var topic : TOPICS.split("\n\n", -1)) {
+            if (topic.toLowerCase(Locale.ROOT).startsWith(word.toLowerCase(Locale.ROOT) + "\n")) {
+                return topic;
+            }
+        }
+        if (session.get(scoped(word)) instanceof Function command) {
+            var words = new ArrayList<>(arguments.subList(1, arguments.size()));
+            words.add("--help");
+            return command.execute(session, words);
+        }
+        if (!of(word).isEmpty()) {
+            return of(word);
+        }
+        if (session.get(word.contains(":") ? word : "*:" + word) instanceof Function
+                && session.get("felix:help") instanceof Function felix) {
+            return felix.execute(session, List.of(word));
+        }
+        throw new ShellException(unknown(word));
+    }
+
+    private static String ofPlugins(CommandSession session) {
+        var known = names();
+        var others = new TreeSet<String>();
+        for (var command : (Collection<?>) session.get(".commands")) {
+            var parts = command.toString().split(":", 2);
+            if (!SCOPES.contains(parts[0]) && !(command.equals(scoped(parts[1])) && known.contains(parts[1]))) {
+                others.add("  " + command + "\n");
+            }
+        }
+        return others.isEmpty() ? "" : "\nFrom other bundles\n" + String.join("", others);
+    }
+
+    /** Returns the lines about a command; empty if there are none. */
+    static String of(String command) {
+        var details = linesOf(command, DETAILS);
+        return details.isEmpty() ? linesOf(command, TOPICS) : details;
+    }
+
+    private static String linesOf(String command, String text) {
+        return text.lines()
+                .filter(line -> namesIn(line).anyMatch(command::equals))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the names of all commands in the help, sorted. */
+    static List<String> names() {
+        return TOPICS.lines().flatMap(ShellHelp::namesIn).sorted().toList();
+    }
+
+    private static Stream<String> namesIn(String line) {
+        if (!line.startsWith(" ")) {
+            return Stream.of();
+        }
+        var others = line.split("\\(also: ", 2);
+        return Stream.concat(
+                Stream.of(line.strip().split(" ", 2)[0]),
+                others.length == 1 ? Stream.of() : Stream.of(others[1].split("[, )]+")));
+    }
+
+    /** Returns the error for a word that is no command. */
+    static String unknown(String word) {
+        return "unknown command \"" + word + "\"" + Commands.suggestion(word, names())
+                + "\nRun 'help' for all commands.";
+    }
+
+    /** Returns the error for wrong arguments. */
+    static String misused(String command) {
+        var usage = of(command);
+        return "wrong arguments for " + command
+                + (usage.isEmpty() ? "; 'help " + command + "' explains it" : ". Usage:\n" + usage)
+                + (usage.contains("BUNDLE") ? "\n'lb -s' lists the numbers and names of the bundles." : "");
+    }
+}

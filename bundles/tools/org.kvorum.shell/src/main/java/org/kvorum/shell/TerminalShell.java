@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.Setting;
+import org.kvorum.config.MemberDefinitions;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+
+/** The shell at the terminal, enabled by {@code --shell}. */
+@Component(
+        service = {},
+        immediate = true)
+public final class TerminalShell {
+    private final @Nullable TerminalSession session;
+
+    /**
+     * Opens the terminal if the flag is set.
+     *
+     * @param exit ends the process; a framework that also runs other applications does not have it
+     */
+    @Activate
+    public TerminalShell(
+            BundleContext context,
+            @Reference Sessions sessions,
+            @Reference(target = "(kvorum.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
+                    IntConsumer exit) {
+        boolean wanted = Boolean.parseBoolean(context.getProperty(MemberDefinitions.PREFIX + Setting.SHELL.flag()));
+        session = wanted ? TerminalSession.start(sessions, exit == null ? () -> {} : () -> exit.accept(0)) : null;
+    }
+
+    @Deactivate
+    void close() {
+        if (session != null) {
+            session.close();
+        }
+    }
+}
