@@ -76,7 +76,7 @@ final class Container {
             Audience audience) {
         this.distribution = distribution;
         this.plugins = plugins;
-        this.platform = new Platform(distribution, config, plugins);
+        this.platform = new Platform(distribution, config, plugins.places());
         this.cache = cache;
         this.isolated = isolated;
         this.config = config;
@@ -144,7 +144,7 @@ final class Container {
         var scratch = slot.emptyScratch();
         ensureTemporaryFolder(scratch);
         var trained = System.getProperty("kvorum.trained", "");
-        if (!trained.isEmpty()) {
+        if (!trained.isEmpty() && !isolated) {
             EarlyClasses.initialize(Path.of(trained, "early-classes"));
         }
         var connector = isolated ? null : connector();
@@ -190,6 +190,7 @@ final class Container {
         LOG.debug("bundles started");
         plugins.start(context);
         var unused = plugins.lookFor(config.get(Setting.STORAGE_ENGINE), context);
+        plugins.watch(context, stopping::get);
         settleHeap();
         return framework;
     }
@@ -225,6 +226,7 @@ final class Container {
     private Map<String, String> settings(CacheSlot slot, Path scratch) {
         var settings = new HashMap<String, String>();
         config.values().forEach((flag, value) -> settings.put("kvorum.config." + flag, value));
+        settings.put("kvorum.isolated", String.valueOf(isolated));
         settings.put(Constants.FRAMEWORK_STORAGE, slot.storage().toString());
         if (!slot.complete()) {
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
@@ -236,7 +238,7 @@ final class Container {
         settings.put("felix.cache.locking", "false");
         // registering URL handlers with the JDK slows down the start, and URLs here have their own
         settings.put("felix.service.urlhandlers", "false");
-        // the shell would run etc/gosh_profile of the working directory
+        // Gogo's own shell, if an operator starts it, would run etc/gosh_profile of the working directory
         settings.put("gosh.home", scratch.toString());
         settings.putAll(platform.settings(scratch));
         return settings;
@@ -254,9 +256,14 @@ final class Container {
         return bundles;
     }
 
-    /** The cache is reused by the next process, which expects the distribution's version of each bundle. */
+    /**
+     * The cache is reused by the next process, which expects only the distribution's bundles, in their own versions.
+     * Plugins are removed at each start anyway.
+     */
     private static void changed(BundleEvent event, CacheSlot slot) {
-        if (event.getType() == BundleEvent.UPDATED) {
+        boolean added =
+                event.getType() == BundleEvent.INSTALLED && event.getOrigin().getBundleId() != 0;
+        if (added || (event.getType() == BundleEvent.UPDATED && !Plugins.isPlugin(event.getBundle()))) {
             slot.markSpoilt();
         }
     }

@@ -128,7 +128,7 @@ public final class Main {
         try {
             FailPoints.install(System.getenv());
             var home = Path.of(System.getProperty("kvorum.home", "."));
-            boolean isolated = Boolean.getBoolean("kvorum.isolated");
+            boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var places = new SafePlaces(home);
             // a rehearsal must not load the operator's plugins
             var plugins =

@@ -4,11 +4,8 @@ package org.kvorum.launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -26,16 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bundles for operators, which no client needs: configurations, hot deployment and the shell. They are started
- * shortly after clients are served, or at once if a console is requested.
+ * The bundles for operators, which no client needs: configurations, the shell and the console. They are started shortly
+ * after clients are served, or at once if a shell is requested.
  */
 final class Platform {
     private static final Logger LOG = LoggerFactory.getLogger(Platform.class);
 
-    /** This bundle opens a terminal when it starts, so it is started only for a console. */
+    /** The shell uses this bundle as a library. Started, it would open a shell of its own at the terminal. */
     private static final String TERMINAL = "org.apache.felix.gogo.jline";
 
-    private static final String WATCHED = ".*\\.(jar|cfg|config)";
+    private static final String WATCHED = ".*\\.(cfg|config)";
 
     /**
      * The delay that leaves the processor to the first requests, which are slow enough until the JVM has compiled their
@@ -48,40 +45,32 @@ final class Platform {
 
     private final Distribution distribution;
     private final MemberSettings settings;
-    private final Plugins plugins;
+    private final SafePlaces places;
     private final AtomicBoolean started = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
 
-    Platform(Distribution distribution, MemberSettings settings, Plugins plugins) {
+    Platform(Distribution distribution, MemberSettings settings, SafePlaces places) {
         this.distribution = distribution;
         this.settings = settings;
-        this.plugins = plugins;
+        this.places = places;
     }
 
     /** Returns the framework properties for these bundles, which write their temporary files to {@code scratch}. */
     Map<String, String> settings(Path scratch) {
         var configurations = settings.get(Setting.CONFIG_DIR);
-        var watched = new ArrayList<>(plugins.folders());
-        watched.add(configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations));
-        var folders = watched.stream()
-                .filter(Files::isDirectory)
-                .filter(this::isSafe)
-                .map(folder -> folder.toAbsolutePath().toString())
-                .toList();
-        var ignored = new HashSet<>(plugins.names());
-        folders.forEach(folder -> ignored.addAll(unsafeFiles(Path.of(folder))));
-        boolean interactive = settings.get(Setting.CONSOLE);
+        var folder = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
+        boolean watched = Files.isDirectory(folder) && isSafe(folder);
         return Map.of(
                 "felix.cm.dir",
                 settings.ownDirectory().resolve("config").toAbsolutePath().toString(),
                 "felix.fileinstall.dir",
                 // without a folder, it would watch "load" in the working directory
-                folders.isEmpty() ? scratch.resolve("none").toString() : String.join(",", folders),
+                (watched ? folder.toAbsolutePath() : scratch.resolve("none")).toString(),
                 // by default, each start creates folders with random names, and tries forever if that fails
                 "felix.fileinstall.tmpdir",
                 scratch.toString(),
                 "felix.fileinstall.filter",
-                filter(ignored),
+                filter(watched ? unsafeFiles(folder) : List.of()),
                 "felix.fileinstall.poll",
                 "1000",
                 "felix.fileinstall.noInitialDelay",
@@ -91,18 +80,16 @@ final class Platform {
                 "false",
                 "felix.fileinstall.log.level",
                 "1",
-                "felix.fileinstall.bundles.startTransient",
-                "true",
                 "gosh.args",
-                interactive ? "" : "--nointeractive --noshutdown");
+                "--nointeractive --noshutdown");
     }
 
     private boolean isSafe(Path path) {
-        var objection = plugins.places().objection(path);
+        var objection = places.objection(path);
         objection.ifPresent(reason -> LOG.atWarn()
                 .addKeyValue("path", path)
                 .addKeyValue("reason", reason)
-                .log("plugins and settings from this place are ignored, because other users could change them"));
+                .log("settings from this place are ignored, because other users could change them"));
         return objection.isEmpty();
     }
 
@@ -115,23 +102,20 @@ final class Platform {
                         .toList();
     }
 
-    /**
-     * Returns the files that File Install watches. It must not handle plugins that exist at the start, because the
-     * member may depend on them; new ones are installed at once.
-     */
-    private static String filter(Set<String> installed) {
-        var names = installed.stream().map(Pattern::quote).sorted().collect(Collectors.joining("|"));
+    /** Returns the pattern of the files that File Install watches. Jars are left to {@link Plugins}. */
+    private static String filter(List<String> ignored) {
+        var names = ignored.stream().map(Pattern::quote).sorted().collect(Collectors.joining("|"));
         return (names.isEmpty() ? "" : "(?!(" + names + ")$)") + WATCHED;
     }
 
-    /** Returns whether a console is requested. */
+    /** Returns whether a shell is requested. */
     boolean isUrgent() {
-        return settings.get(Setting.CONSOLE)
-                || !settings.get(Setting.CONSOLE_LISTEN).isEmpty();
+        return settings.get(Setting.SHELL)
+                || !settings.get(Setting.SHELL_LISTEN).isEmpty();
     }
 
     /**
-     * Starts the bundles on a thread of its own, after a short delay unless a console is requested. Only the first call
+     * Starts the bundles on a thread of its own, after a short delay unless a shell is requested. Only the first call
      * has an effect.
      *
      * @param location returns the install location of a jar
@@ -181,8 +165,6 @@ final class Platform {
                 complain(jar.getFileName().toString(), e);
             }
         }
-        // the terminal last: the other bundles prepare its session
-        bundles.sort(Comparator.comparing(bundle -> TERMINAL.equals(bundle.getSymbolicName())));
         for (var bundle : bundles) {
             if (isStoppedWithin(pauseMillis)) {
                 return;
@@ -198,9 +180,9 @@ final class Platform {
         LOG.atDebug().addKeyValue("bundles", bundles.size()).log("platform started");
     }
 
-    private boolean isWanted(Bundle bundle) {
+    private static boolean isWanted(Bundle bundle) {
         return bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT
-                && (settings.get(Setting.CONSOLE) || !TERMINAL.equals(bundle.getSymbolicName()));
+                && !TERMINAL.equals(bundle.getSymbolicName());
     }
 
     /** Logs a failure, unless the framework is stopping, which makes starts fail. */

@@ -2,32 +2,43 @@
 package org.kvorum.launcher;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.text.FileFailure;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The plugins that an operator has added: the jars in the plugin folders. They are installed again at each start,
  * because a file may have been replaced, and after the distribution's own bundles are wired, so that a broken plugin
- * causes only a warning. The framework gets copies, so a jar may be replaced while its bundle is running.
+ * causes only a warning. While the process runs, the bundles follow the files.
  *
- * @param folders the plugin folders, in installation order
- * @param places decides which folders and jars are refused, because others could change them
+ * <p>One thread starts the plugins; after that, only the thread of {@link #watch} changes them.
  */
-record Plugins(List<Path> folders, SafePlaces places) {
+final class Plugins {
     /** The plugin folder of the distribution. */
     static final String FOLDER = "plugins";
 
@@ -35,6 +46,36 @@ record Plugins(List<Path> folders, SafePlaces places) {
 
     /** The prefix of plugin locations; the distribution's own bundles have other prefixes. */
     private static final String SCHEME = "file:";
+
+    /** A change counts when two looks have seen the same files, because a copy takes time. */
+    private static final long LOOK_MILLIS = 500;
+
+    private final List<Path> folders;
+    private final SafePlaces places;
+    private final Map<Path, PluginFile> plugins = new LinkedHashMap<>();
+    private final Set<Path> unreadable = new HashSet<>();
+
+    /** The stamps of the files that the bundles were made of, and those of the last look. */
+    private Map<Path, String> applied = Map.of();
+
+    private Map<Path, String> seen = Map.of();
+
+    /** The problem of each jar, or an empty text. */
+    private volatile Map<Path, String> report = Map.of();
+
+    /**
+     * Creates the plugins without installing them.
+     *
+     * @param folders the plugin folders, in installation order
+     * @param places decides which folders and jars are refused, because others could change them
+     */
+    Plugins(List<Path> folders, SafePlaces places) {
+        this.folders = folders.stream()
+                .map(folder -> folder.toAbsolutePath().normalize())
+                .distinct()
+                .toList();
+        this.places = places;
+    }
 
     /**
      * A plugin that could not be installed or started.
@@ -56,17 +97,18 @@ record Plugins(List<Path> folders, SafePlaces places) {
         return new Plugins(List.copyOf(folders), places);
     }
 
-    /** Returns the file names of the current plugins. */
-    Set<String> names() {
-        return jars(new ArrayList<>()).stream()
-                .map(jar -> jar.getFileName().toString())
-                .collect(Collectors.toSet());
+    SafePlaces places() {
+        return places;
+    }
+
+    static boolean isPlugin(Bundle bundle) {
+        return bundle.getLocation().startsWith(SCHEME);
     }
 
     /** Uninstalls the plugins of earlier runs from the framework's cache. */
     void forget(BundleContext context) throws BundleException {
         for (var bundle : context.getBundles()) {
-            if (bundle.getLocation().startsWith(SCHEME)) {
+            if (isPlugin(bundle)) {
                 bundle.uninstall();
             }
         }
@@ -74,29 +116,106 @@ record Plugins(List<Path> folders, SafePlaces places) {
 
     /** Installs and starts all plugins; logs and returns those that failed. */
     List<Refusal> start(BundleContext context) {
+        seen = files();
+        apply(context, false);
         var refused = new ArrayList<Refusal>();
-        var installed = new ArrayList<Bundle>();
-        for (var jar : jars(refused)) {
-            try {
-                requireSafe(jar);
-                installed.add(install(context, jar));
-            } catch (BundleException | IOException e) {
-                refused.add(new Refusal(jar, reason(e)));
+        for (var jar : report.entrySet()) {
+            if (!jar.getValue().isEmpty()) {
+                refused.add(new Refusal(jar.getKey(), jar.getValue()));
             }
         }
-        // install all before starting the first one, because they may depend on each other
-        for (var bundle : installed) {
-            try {
-                start(bundle);
-            } catch (BundleException e) {
-                refused.add(new Refusal(Path.of(java.net.URI.create(bundle.getLocation())), reason(e)));
-            }
-        }
-        refused.forEach(refusal -> LOG.atWarn()
-                .addKeyValue("jar", refusal.jar())
-                .addKeyValue("reason", refusal.reason())
-                .log("plugin could not be loaded"));
         return refused;
+    }
+
+    /**
+     * Follows the folders on a thread of its own until the process stops, and offers the state of the jars to the
+     * shell. The service has only types of the JDK, because the launcher and the bundles may load others twice.
+     */
+    void watch(BundleContext context, BooleanSupplier stopping) {
+        Supplier<Map<Path, String>> states = () -> report;
+        context.registerService(Supplier.class, states, FrameworkUtil.asDictionary(Map.of("kvorum.plugins", "true")));
+        var thread = new Thread(() -> follow(context, stopping), "kvorum-plugins");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void follow(BundleContext context, BooleanSupplier stopping) {
+        while (!stopping.getAsBoolean()) {
+            try {
+                look(context);
+            } catch (RuntimeException e) {
+                // a framework that stops causes many kinds of exceptions
+                if (!stopping.getAsBoolean()) {
+                    LOG.atError().setCause(e).log("could not apply a change of the plugins; copy the jar again");
+                }
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS));
+        }
+    }
+
+    /** Looks at the folders once, and applies their changes if the last look has seen the same. */
+    void look(BundleContext context) {
+        var before = seen;
+        seen = files();
+        if (seen.equals(before) && !seen.equals(applied)) {
+            apply(context, true);
+        }
+    }
+
+    private void apply(BundleContext context, boolean running) {
+        var before = applied;
+        applied = seen;
+        var wanted = new HashSet<PluginFile>();
+        var outdated = new ArrayList<Bundle>();
+        for (var entry : List.copyOf(plugins.entrySet())) {
+            var plugin = entry.getValue();
+            if (!seen.containsKey(entry.getKey())) {
+                plugin.bundle().ifPresent(outdated::add);
+                plugin.remove();
+            } else if (plugin.isActive() || plugin.hasFailed()) {
+                // a plugin that an operator has stopped stays so
+                wanted.add(plugin);
+            }
+        }
+        plugins.keySet().retainAll(seen.keySet());
+        for (var file : seen.entrySet()) {
+            var path = file.getKey();
+            boolean changed = !file.getValue().equals(before.get(path));
+            if (isJar(path)) {
+                var plugin = plugins.computeIfAbsent(path, added -> new PluginFile(added, places));
+                var old = plugin.bundle();
+                // a refusal may end with the removal of another jar
+                if ((changed || (plugin.isRefused() && old.isEmpty())) && plugin.load(context, changed)) {
+                    old.ifPresent(outdated::add);
+                    wanted.add(plugin);
+                }
+            } else if (changed && running) {
+                LOG.atInfo()
+                        .addKeyValue("file", path)
+                        .log("ignored a file in a plugin folder, because its name does not end with .jar");
+            }
+        }
+        refresh(context, outdated);
+        // install all before starting the first one, because they may depend on each other
+        var problems = new LinkedHashMap<Path, String>();
+        for (var plugin : plugins.entrySet()) {
+            if (wanted.contains(plugin.getValue())) {
+                plugin.getValue().start(context);
+            }
+            problems.put(plugin.getKey(), plugin.getValue().problem());
+        }
+        report = Collections.unmodifiableMap(problems);
+    }
+
+    /** Makes other bundles give up the old classes of these ones, and waits for that. */
+    private static void refresh(BundleContext context, List<Bundle> outdated) {
+        if (!outdated.isEmpty()) {
+            var done = new CompletableFuture<Integer>();
+            context.getBundle(0)
+                    .adapt(FrameworkWiring.class)
+                    .refreshBundles(outdated, event -> done.complete(event.getType()));
+            done.join();
+        }
     }
 
     /** Logs a hint about plugin folders if no bundle provides the storage engine, and returns whether it did so. */
@@ -119,59 +238,49 @@ record Plugins(List<Path> folders, SafePlaces places) {
         return false;
     }
 
-    private List<Path> jars(List<Refusal> refused) {
-        var jars = new ArrayList<Path>();
+    private static boolean isJar(Path file) {
+        return file.toString().endsWith(".jar");
+    }
+
+    /** Returns the files of the folders with their stamps; only those of jars change. */
+    private Map<Path, String> files() {
+        var files = new LinkedHashMap<Path, String>();
         for (var folder : folders) {
-            if (Files.isDirectory(folder)) {
-                try (var files = Files.list(folder)) {
-                    requireSafe(folder);
-                    files.filter(file -> file.getFileName().toString().endsWith(".jar"))
-                            .map(Path::toAbsolutePath)
-                            .sorted()
-                            .forEach(jars::add);
-                } catch (IOException e) {
-                    refused.add(new Refusal(folder, reason(e)));
+            try {
+                for (var file : filesOf(folder)) {
+                    files.put(file, isJar(file) ? PluginFile.stamp(file, places) : "");
+                }
+                unreadable.remove(folder);
+            } catch (IOException | DirectoryIteratorException e) {
+                // keep its plugins: the process may only lack a file descriptor
+                applied.forEach((file, stamp) -> {
+                    if (folder.equals(file.getParent())) {
+                        files.put(file, stamp);
+                    }
+                });
+                if (unreadable.add(folder)) {
+                    LOG.atWarn()
+                            .addKeyValue("folder", folder)
+                            .addKeyValue("reason", FileFailure.reason(e))
+                            .log("cannot read the plugin folder");
                 }
             }
         }
-        return jars;
+        return files;
     }
 
-    private void requireSafe(Path path) throws IOException {
-        var objection = places.objection(path);
-        if (objection.isPresent()) {
-            throw new IOException(objection.get() + "; only root and the member's user may be able to change plugins");
-        }
-    }
-
-    private static Bundle install(BundleContext context, Path jar) throws BundleException, IOException {
-        try (var content = Files.newInputStream(jar)) {
-            var bundle = context.installBundle(jar.toUri().toString(), content);
-            if (bundle.getSymbolicName() == null) {
-                bundle.uninstall();
-                throw new BundleException("not a bundle: its manifest has no Bundle-SymbolicName");
+    private static Set<Path> filesOf(Path folder) throws IOException {
+        var sorted = new TreeSet<Path>();
+        if (!Files.notExists(folder)) {
+            try (var files = Files.newDirectoryStream(folder)) {
+                for (var file : files) {
+                    // programs such as rsync write to a hidden file first
+                    if (!file.getFileName().toString().startsWith(".")) {
+                        sorted.add(file);
+                    }
+                }
             }
-            return bundle;
         }
-    }
-
-    private static void start(Bundle bundle) throws BundleException {
-        if (bundle.adapt(BundleRevision.class).getTypes() == BundleRevision.TYPE_FRAGMENT) {
-            throw new BundleException("it is a fragment, which cannot be attached to a running bundle");
-        }
-        bundle.start(Bundle.START_TRANSIENT);
-        LOG.atInfo()
-                .addKeyValue("bundle", bundle.getSymbolicName())
-                .addKeyValue("version", bundle.getVersion())
-                .addKeyValue("location", bundle.getLocation())
-                .log("started plugin");
-    }
-
-    /** Returns the message with that of the cause, which often has the framework's explanation. */
-    private static String reason(Exception failure) {
-        var cause = failure.getCause();
-        return cause == null || cause.getMessage() == null
-                ? String.valueOf(failure.getMessage())
-                : failure.getMessage() + ": " + cause.getMessage();
+        return sorted;
     }
 }

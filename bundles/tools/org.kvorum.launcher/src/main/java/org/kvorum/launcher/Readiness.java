@@ -22,7 +22,8 @@ final class Readiness implements ServiceTrackerCustomizer<Object, Object> {
     }
 
     static void watch(BundleContext context, Audience audience) {
-        new ServiceTracker<>(context, MARK, new Readiness(audience)).open();
+        // all services: otherwise the framework hides those whose class is not the launcher's
+        new ServiceTracker<>(context, MARK, new Readiness(audience)).open(true);
     }
 
     /** Waits until a member listens for clients. */

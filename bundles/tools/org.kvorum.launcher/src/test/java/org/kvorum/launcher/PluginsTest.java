@@ -81,7 +81,7 @@ class PluginsTest {
                 .containsOnlyKeys(
                         "broken.jar", "lacking.jar", "refusing.jar", "library.jar", "fragment.jar", "twin.jar");
         assertThat(reasons.get("broken.jar")).containsIgnoringCase("zip");
-        assertThat(reasons.get("lacking.jar")).contains("that.nobody.has");
+        assertThat(reasons.get("lacking.jar")).startsWith("it needs the package that.nobody.has,");
         assertThat(reasons.get("refusing.jar")).contains("no.such.Activator");
         assertThat(reasons.get("library.jar")).contains("Bundle-SymbolicName");
         assertThat(reasons.get("fragment.jar")).contains("fragment");
@@ -106,6 +106,53 @@ class PluginsTest {
         new Plugins(List.of(folder), new SafePlaces(storage)).start(framework.getBundleContext());
 
         assertThat(states()).isEqualTo(Map.of("exchanged 2.0.0", Bundle.ACTIVE));
+    }
+
+    @Test
+    void bundlesFollowTheFilesAlsoThoseOfTheStart() throws IOException {
+        jar("a.jar", Map.of("Bundle-SymbolicName", "a", "Bundle-Version", "1.0.0"));
+        var plugins = new Plugins(List.of(folder), new SafePlaces(storage));
+        plugins.start(framework.getBundleContext());
+
+        jar("a.jar", Map.of("Bundle-SymbolicName", "a", "Bundle-Version", "2.0.10"));
+        plugins.look(framework.getBundleContext());
+        assertThat(states()).as("the copy may not be complete").containsOnlyKeys("a 1.0.0");
+        plugins.look(framework.getBundleContext());
+        assertThat(states()).isEqualTo(Map.of("a 2.0.10", Bundle.ACTIVE));
+
+        Files.writeString(folder.resolve("a.jar"), "junk");
+        assertThat(after(plugins)).isEqualTo(Map.of("a 2.0.10", Bundle.ACTIVE));
+
+        Files.delete(folder.resolve("a.jar"));
+        assertThat(after(plugins)).isEmpty();
+    }
+
+    @Test
+    void aPluginStartsWhenItsProblemEnds() throws IOException {
+        var plugins = new Plugins(List.of(folder), new SafePlaces(storage));
+        plugins.start(framework.getBundleContext());
+        jar("user.jar", Map.of("Bundle-SymbolicName", "user", "Import-Package", "some.library"));
+        assertThat(after(plugins)).isEqualTo(Map.of("user 0.0.0", Bundle.INSTALLED));
+
+        var exports = Map.of("Bundle-SymbolicName", "library", "Export-Package", "some.library");
+        var library = Files.setAttribute(jar("library.jar", exports), "unix:mode", 0x1b6);
+        assertThat(after(plugins)).as("others can write to it").containsOnlyKeys("user 0.0.0");
+        Files.setAttribute(library, "unix:mode", 0x1a4);
+        var both = Map.of("user 0.0.0", Bundle.ACTIVE, "library 0.0.0", Bundle.ACTIVE);
+        assertThat(after(plugins)).isEqualTo(both);
+
+        var twin = jar("twin.jar", exports);
+        assertThat(after(plugins)).isEqualTo(both);
+        Files.delete(library);
+        assertThat(after(plugins)).isEqualTo(both);
+        Files.delete(twin);
+        assertThat(after(plugins)).isEqualTo(Map.of("user 0.0.0", Bundle.INSTALLED));
+    }
+
+    private Map<String, Integer> after(Plugins plugins) {
+        plugins.look(framework.getBundleContext());
+        plugins.look(framework.getBundleContext());
+        return states();
     }
 
     @Test
