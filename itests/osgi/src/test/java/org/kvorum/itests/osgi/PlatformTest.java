@@ -2,8 +2,12 @@
 package org.kvorum.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +19,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.ShellClient;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 
 /** The platform for operators: Gogo commands, configurations, and several members in one framework. */
@@ -26,47 +34,54 @@ class PlatformTest {
     private Path directory;
 
     private KvorumFramework framework;
-    private Console console;
+    private ShellClient shell;
 
     @BeforeEach
     void start() throws Exception {
-        framework =
-                KvorumFramework.start(Console.wanted(Seat.free(directory, "m"))).awaitReady();
+        var seat = Seat.free(directory, "m");
+        var host = URI.create(seat.clientUrl()).getHost();
+        framework = KvorumFramework.start(seat.with("shell-listen", host + ":" + FreePorts.of(host, 1)[0]))
+                .awaitReady();
         framework.startPlatform();
         assertThat(framework.awaitService(FACTORY, KvorumFramework.PATIENCE)).isTrue();
-        console = Console.of(framework);
+        shell = connect();
+    }
+
+    private ShellClient connect() throws Exception {
+        return new ShellClient(
+                framework.seat().flags().get("shell-listen"), framework.seat().dataDir());
     }
 
     @AfterEach
     void stop() throws Exception {
-        console.close();
+        shell.close();
         framework.close();
     }
 
     @Test
     void commandsOfEtcdctlRunOnTheMember() throws Exception {
-        assertThat(console.run("put greeting hello")).isEqualTo("OK\n");
-        assertThat(console.run("get greeting")).isEqualTo("greeting\nhello\n");
-        assertThat(console.run("get greeting --json")).contains("\"kvs\":[{\"key\":\"Z3JlZXRpbmc=\"");
-        assertThat(console.run("put greeting bye --prev-kv")).isEqualTo("OK\ngreeting\nhello\n");
-        assertThat(console.run("get gree --prefix --print-value-only")).isEqualTo("bye\n");
-        assertThat(console.run("del greeting")).isEqualTo("1\n");
-        assertThat(console.run("lease grant 60")).matches("lease [0-9a-f]{16} granted with TTL\\(60s\\)\n");
-        assertThat(console.run("lease list")).startsWith("found 1 leases\n");
-        assertThat(console.run("member list"))
+        assertThat(shell.run("put greeting hello")).isEqualTo("OK\n");
+        assertThat(shell.run("get greeting")).isEqualTo("greeting\nhello\n");
+        assertThat(shell.run("get greeting --json")).contains("\"kvs\":[{\"key\":\"Z3JlZXRpbmc=\"");
+        assertThat(shell.run("put greeting bye --prev-kv")).isEqualTo("OK\ngreeting\nhello\n");
+        assertThat(shell.run("get gree --prefix --print-value-only")).isEqualTo("bye\n");
+        assertThat(shell.run("del greeting")).isEqualTo("1\n");
+        assertThat(shell.run("lease grant 60")).matches("lease [0-9a-f]{16} granted with TTL\\(60s\\)\n");
+        assertThat(shell.run("lease list")).startsWith("found 1 leases\n");
+        assertThat(shell.run("member list"))
                 .contains("STATUS", "started", framework.seat().peerUrl());
-        assertThat(console.run("endpoint status")).contains("ENDPOINT", "3.7.5", "true");
-        assertThat(console.run("status --json")).contains("\"leader\":");
-        assertThat(console.run("endpoint health")).contains("HEALTH");
-        assertThat(console.run("compact 3")).isEqualTo("compacted revision 3\n");
-        assertThat(console.run("get greeting --rev 2"))
+        assertThat(shell.run("endpoint status")).contains("ENDPOINT", "3.7.5", "true");
+        assertThat(shell.run("status --json")).contains("\"leader\":");
+        assertThat(shell.run("endpoint health")).contains("HEALTH");
+        assertThat(shell.run("compact 3")).isEqualTo("compacted revision 3\n");
+        assertThat(shell.run("get greeting --rev 2"))
                 .contains("etcdserver: mvcc: required revision has been compacted");
-        assertThat(console.run("alarm list")).isEmpty();
-        assertThat(console.run("defrag")).startsWith("Finished defragmenting etcd member");
+        assertThat(shell.run("alarm list")).isEmpty();
+        assertThat(shell.run("defrag")).startsWith("Finished defragmenting etcd member");
         var file = directory.resolve("saved.db");
-        assertThat(console.run("snapshot save " + file)).contains("Snapshot saved at " + file);
+        assertThat(shell.run("snapshot save " + file)).contains("Snapshot saved at " + file);
         assertThat(file).isNotEmptyFile();
-        assertThat(console.run("put")).contains("KEY is missing");
+        assertThat(shell.run("put")).contains("KEY is missing");
     }
 
     /** A command with the same name as one of Kvorum's, like Gogo's own {@code watch}. */
@@ -77,7 +92,7 @@ class PlatformTest {
     }
 
     @Test
-    void kvorumsCommandsArePreferredUnlessAScopeIsSet() throws Exception {
+    void kvorumsCommandsArePreferred() throws Exception {
         framework
                 .context()
                 .registerService(
@@ -85,12 +100,108 @@ class PlatformTest {
                         new Namesake(),
                         FrameworkUtil.asDictionary(
                                 Map.of("osgi.command.scope", "gogo", "osgi.command.function", "put")));
-        assertThat(console.run("put a b")).isEqualTo("OK\n");
-        assertThat(console.run("gogo:put a b")).isEqualTo("ab\n");
-        console.run("SCOPE = 'gogo:kvorum'");
-        assertThat(console.run("put a b")).isEqualTo("ab\n");
-        console.run("SCOPE = 'gogo:*'");
-        assertThat(console.run("put a b")).isEqualTo("OK\n");
+        assertThat(shell.run("put a b")).isEqualTo("OK\n");
+        assertThat(shell.run("gogo:put a b")).isEqualTo("ab\n");
+    }
+
+    @Test
+    void valuesAreStoredAsTypedOrRefused() throws Exception {
+        var words =
+                "null true 007 1.50 1e3 {\"x\":1} [1,2] (stop) $HOME ${x} a*b ~ a\\b a;b a|b a>b a=b = #f it's é😀 %(1+1)";
+        for (var word : words.split(" ", -1)) {
+            assertThat(shell.run("put " + word + " " + word + " ; get " + word))
+                    .isEqualTo("OK\n" + word + "\n" + word + "\n");
+        }
+        assertThat(shell.run("put k two words")).startsWith("Error: unexpected argument \"words\"");
+        assertThat(shell.run("txn\n\nput k two words")).startsWith("Error: unexpected argument \"words\"");
+        assertThat(shell.run("put k")).startsWith("Error: VALUE is missing");
+        assertThat(shell.run("get k")).isEmpty();
+        assertThat(shell.run("echo piped | put k ; get k")).isEqualTo("OK\nk\npiped\n\n");
+    }
+
+    /** As Karaf does it: a session of Gogo that Kvorum has not prepared. */
+    @Test
+    void anotherShellStoresValuesAsTypedAndKeepsItsOwnSettings() throws Exception {
+        var name = "org.apache.felix.service.command.CommandProcessor";
+        var processor = framework.context().getService(framework.context().getAllServiceReferences(name, null)[0]);
+        var session = processor
+                .getClass()
+                .getMethod("createSession", InputStream.class, OutputStream.class, OutputStream.class)
+                .invoke(processor, InputStream.nullInputStream(), OutputStream.nullOutputStream(), System.err);
+        var execute = session.getClass().getMethod("execute", CharSequence.class);
+
+        execute.invoke(session, "kvorum:put a {\"x\":1}; kvorum:put b null; v = 'x y'; kvorum:put c $v");
+
+        assertThat(shell.run("get a d --print-value-only")).isEqualTo("{\"x\":1}\nnull\nx y\n");
+        assertThatThrownBy(() -> execute.invoke(session, "kvorum:put d $unset"))
+                .cause()
+                .hasMessageContaining("a variable without a value");
+        assertThat(execute.invoke(session, "$SCOPE")).isNull();
+        assertThat(execute.invoke(session, "help")).asString().contains("felix:lb");
+    }
+
+    @Test
+    void theShellGreetsExplainsAndFailsInPlainWords() throws Exception {
+        assertThat(shell.greeting()).startsWith("Kvorum ").contains("member m", "'help'");
+        assertThat(shell.run("help")).containsPattern("(?s)Keys\n  put KEY VALUE +Write a key\n.*\nBundles\n");
+        assertThat(shell.run("help access")).contains("  user ").doesNotContain("  put ");
+        assertThat(shell.run("help lease grant")).contains("lease grant [FLAGS] SECONDS");
+        assertThat(shell.run("storage --help")).contains("storage switch ENGINE");
+        assertThat(shell.run("stauts")).startsWith("Error: unknown command \"stauts\", did you mean start or status?");
+        for (var line : List.of(
+                "install /no/file",
+                "stop 999",
+                "stop",
+                "headers 999",
+                "update 1 /no/file",
+                "config get nosuch",
+                "get k > /no/file",
+                "member nosuch | grep x",
+                "nosuch | grep x",
+                "storage switch memory now",
+                "echo (",
+                "help nosuch")) {
+            assertThat(shell.run(line)).as(line).startsWith("Error: ").doesNotContain("Exception", "coerce", "java.");
+        }
+        assertThat(shell.run("storage")).contains("bbolt");
+    }
+
+    @Test
+    void bundlesAreChangedByNumber() throws Exception {
+        var bundle = framework.bundle("org.kvorum.lock");
+        long id = bundle.getBundleId();
+
+        assertThat(shell.run("headers " + id)).contains("Bundle-SymbolicName = org.kvorum.lock");
+        assertThat(shell.run("stop " + id)).isEqualTo("stopped org.kvorum.lock\n");
+        assertThat(bundle.getState()).isEqualTo(Bundle.RESOLVED);
+        assertThat(shell.run("start " + id)).isEqualTo("started org.kvorum.lock\n");
+        var newer = TestBundles.newer(directory, Distribution.bundle("org.kvorum.lock"));
+        assertThat(shell.run("update " + id + " " + newer)).startsWith("updated org.kvorum.lock to ");
+        assertThat(bundle.getEntry(TestBundles.MARK)).isNotNull();
+        assertThat(shell.run("refresh")).doesNotContain("Error");
+        assertThat(shell.run("resolve")).isEqualTo("resolved\n");
+    }
+
+    @Test
+    void usersAndRolesAreManagedWithoutAPassword() throws Exception {
+        assertThat(shell.run("user add root:secret ; role add reader ; auth enable"))
+                .endsWith("Authentication Enabled\n");
+
+        assertThat(shell.run("auth status")).startsWith("Authentication Status: true");
+        assertThat(shell.run("user list ; role list")).isEqualTo("root\nreader\nroot\n");
+        assertThat(shell.run("user add bob")).contains("use NAME:PASSWORD");
+    }
+
+    @Test
+    void thePlatformSaysWhyAnEngineCannotBeUsed() throws Exception {
+        framework
+                .install(TestBundles.makeOf(directory, "test.stillborn", StillbornEngine.class))
+                .start();
+
+        assertThat(shell.run("platform"))
+                .containsPattern("engine +bbolt +in use")
+                .containsPattern("discovery +static +in use")
+                .containsPattern("engine +memory +failed +test.stillborn.*this engine is never activated");
     }
 
     @Test
@@ -108,48 +219,48 @@ class PlatformTest {
 
     @Test
     void theConsensusStateIsShown() throws Exception {
-        console.run("put a b");
+        shell.run("put a b");
 
-        assertThat(console.run("raft")).contains("role                   leader", "learners");
-        assertThat(console.run("raft progress")).contains("replicate");
-        assertThat(console.run("raft log --count 1")).contains("PutRequest").hasLineCount(2);
-        assertThat(console.run("raft log --count 1 --json"))
+        assertThat(shell.run("raft")).contains("role                   leader", "learners");
+        assertThat(shell.run("raft progress")).contains("replicate");
+        assertThat(shell.run("raft log --count 1")).contains("PutRequest").hasLineCount(2);
+        assertThat(shell.run("raft log --count 1 --json"))
                 .startsWith("[{\"index\":")
                 .contains("\"type\":\"normal\"");
-        assertThat(console.run("raft nonsense")).startsWith("usage: raft state");
-        assertThat(console.run("top -n 1 -d 1")).contains("leader", "requests/s");
-        assertThat(console.run("discovery")).contains("static", "dns", "etcd");
+        assertThat(shell.run("raft nonsense")).startsWith("Error: wrong arguments for raft");
+        assertThat(shell.run("top -n 1 -d 1")).contains("leader", "requests/s");
+        assertThat(shell.run("discovery")).contains("static", "dns", "etcd");
     }
 
     @Test
     void theDataIsMovedToAnotherEngine() throws Exception {
-        console.run("put a b");
-        assertThat(console.run("storage")).contains("bbolt");
+        shell.run("put a b");
+        assertThat(shell.run("storage")).contains("bbolt");
 
-        assertThat(console.run("storage switch memory")).contains("memory");
+        assertThat(shell.run("storage switch memory")).contains("memory");
 
-        assertThat(console.run("get a")).isEqualTo("a\nb\n");
-        assertThat(console.run("storage list")).containsPattern("memory +true");
-        assertThat(console.run("storage switch nosuch")).contains("nosuch");
-        assertThat(console.run("put a c")).isEqualTo("OK\n");
+        assertThat(shell.run("get a")).isEqualTo("a\nb\n");
+        assertThat(shell.run("storage list")).containsPattern("memory +true");
+        assertThat(shell.run("storage switch nosuch")).contains("nosuch");
+        assertThat(shell.run("put a c")).isEqualTo("OK\n");
     }
 
     @Test
     void aSettingChangesAtOnceAndIsGivenBack() throws Exception {
-        assertThat(console.run("config get quota-backend-bytes --json")).contains("\"value\":\"0\"");
+        assertThat(shell.run("config get quota-backend-bytes --json")).contains("\"value\":\"0\"");
 
         configure("m", "quota-backend-bytes=20000\n");
 
         await("config get quota-backend-bytes", "20000");
         var big = "x".repeat(10_000);
-        console.run("put a " + big);
-        console.run("put b " + big);
-        assertThat(console.run("put c " + big)).contains("etcdserver: mvcc: database space exceeded");
-        assertThat(console.run("config set quota-backend-bytes nonsense")).contains("invalid value");
-        assertThat(console.run("config set name other")).contains("cannot change while the member runs");
-        assertThat(console.run("config set quota-backend-bytes 2000000000")).contains("2000000000");
-        assertThat(console.run("alarm disarm")).contains("alarm:NOSPACE");
-        assertThat(console.run("put c " + big)).isEqualTo("OK\n");
+        shell.run("put a " + big);
+        shell.run("put b " + big);
+        assertThat(shell.run("put c " + big)).contains("etcdserver: mvcc: database space exceeded");
+        assertThat(shell.run("config set quota-backend-bytes nonsense")).contains("invalid value");
+        assertThat(shell.run("config set name other")).contains("cannot change while the member runs");
+        assertThat(shell.run("config set quota-backend-bytes 2000000000")).contains("2000000000");
+        assertThat(shell.run("alarm disarm")).contains("alarm:NOSPACE");
+        assertThat(shell.run("put c " + big)).isEqualTo("OK\n");
     }
 
     @Test
@@ -158,10 +269,10 @@ class PlatformTest {
         configure("m", "log-level=debug\n");
 
         await("config get log-level", "debug");
-        assertThat(console.run("config members")).doesNotContain("\nn ");
+        assertThat(shell.run("config members")).doesNotContain("\nn ");
         assertThat(framework.log())
                 .anyMatch(line -> line.contains("settings refused") && line.contains("heartbeat-interval"));
-        assertThat(console.run("put a b")).isEqualTo("OK\n");
+        assertThat(shell.run("put a b")).isEqualTo("OK\n");
     }
 
     @Test
@@ -176,9 +287,9 @@ class PlatformTest {
             first.put("k", "v");
             assertThat(last.value("k")).contains("v");
         }
-        assertThat(console.run("put k other --member m")).isEqualTo("OK\n");
-        assertThat(console.run("get k --member b")).isEqualTo("k\nv\n");
-        assertThat(console.run("get k")).contains("choose a member with --member NAME");
+        assertThat(shell.run("put k other --member m")).isEqualTo("OK\n");
+        assertThat(shell.run("get k --member b")).isEqualTo("k\nv\n");
+        assertThat(shell.run("get k")).contains("choose a member with --member NAME");
         assertThat(metrics(seats.get(1))).contains("etcd_server_id{server_id=").isNotEqualTo(metrics(framework.seat()));
 
         Files.delete(configuration("b"));
@@ -208,7 +319,7 @@ class PlatformTest {
     void theSettingsAreDescribedForTools() throws Exception {
         assertThat(framework.awaitService("org.osgi.service.metatype.MetaTypeProvider", KvorumFramework.PATIENCE))
                 .isTrue();
-        assertThat(console.run("config describe quota-backend --json"))
+        assertThat(shell.run("config describe quota-backend --json"))
                 .startsWith("[{\"flag\":\"quota-backend-bytes\",\"type\":\"number\",\"default\":\"0\",\"live\":true,");
     }
 
@@ -216,7 +327,7 @@ class PlatformTest {
     void updatingTheShellAndConfigurationsDoesNotAffectTheMember() throws Exception {
         configure("m", "snapshot-count=77\n");
         await("config get snapshot-count", "77");
-        var term = console.run("raft state")
+        var term = shell.run("raft state")
                 .lines()
                 .filter(line -> line.startsWith("term"))
                 .findFirst();
@@ -229,10 +340,10 @@ class PlatformTest {
         }
 
         assertThat(new JsonClient(framework.seat().clientUrl()).put("k", "v")).contains("revision");
-        console.close();
-        console = Console.of(framework);
+        shell.close();
+        shell = connect();
         await("config get snapshot-count", "77");
-        assertThat(console.run("raft state")
+        assertThat(shell.run("raft state")
                         .lines()
                         .filter(line -> line.startsWith("term"))
                         .findFirst())
@@ -265,7 +376,7 @@ class PlatformTest {
     }
 
     private void await(String command, String wanted) throws Exception {
-        await(command + " shows " + wanted, () -> console.run(command).contains(wanted));
+        await(command + " shows " + wanted, () -> shell.run(command).contains(wanted));
     }
 
     /** Waits until this number of members serves clients. */

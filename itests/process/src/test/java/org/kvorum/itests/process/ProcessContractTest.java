@@ -33,10 +33,11 @@ class ProcessContractTest {
     /** The exit status and the output of a process. */
     private record Ended(int status, String stdout, String stderr) {}
 
-    @Test
-    void writesNothingButJsonLinesAndNoErrorInANormalLife() throws Exception {
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void writesNothingButJsonLinesAndNoErrorInANormalLife(boolean isolated) throws Exception {
         List<String> lines;
-        try (var member = KvorumProcess.start(directory)) {
+        try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             assertThat(member.terminate()).isEqualTo(TERMINATED);
             lines = member.log();
         }
@@ -56,9 +57,10 @@ class ProcessContractTest {
         assertThat(messages).anyMatch(message -> message.contains("serving client traffic insecurely"));
     }
 
-    @Test
-    void endsSoonAfterATermSignal() throws Exception {
-        try (var member = KvorumProcess.start(directory)) {
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void endsSoonAfterATermSignal(boolean isolated) throws Exception {
+        try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             long start = System.nanoTime();
             member.terminate();
             // The guaranteed time is 1.5 s; a busy test machine may need longer.
@@ -183,9 +185,10 @@ class ProcessContractTest {
         }
     }
 
-    @Test
-    void answersOnTheClientPortOverHttp() throws Exception {
-        try (var member = KvorumProcess.start(directory)) {
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void answersOnTheClientPortOverHttp(boolean isolated) throws Exception {
+        try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             for (var url : member.clientUrls()) {
                 assertThat(get(url + "/version"))
                         .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");

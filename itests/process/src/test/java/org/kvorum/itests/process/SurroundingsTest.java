@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 
 /** Limits and signals from shells, supervisors and log rotation. */
@@ -111,10 +113,11 @@ class SurroundingsTest {
      * As in a container with a read-only file system. Felix File Install would try forever to create a folder, and
      * block the other platform bundles.
      */
-    @Test
-    void theConsoleWorksWithoutATemporaryFolder() throws Exception {
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void theConsoleWorksWithoutATemporaryFolder(boolean isolated) throws Exception {
         var file = Files.createFile(directory.resolve("no-folder"));
-        startAfter("export KVORUM_JAVA_OPTS=-Djava.io.tmpdir=" + file);
+        startAfter("export KVORUM_JAVA_OPTS='-Dkvorum.isolated=" + isolated + " -Djava.io.tmpdir=" + file + "'");
 
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
         while (statusOf("/console/") != 200 && System.nanoTime() < deadline) {

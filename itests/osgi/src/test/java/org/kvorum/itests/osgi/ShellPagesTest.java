@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import aQute.bnd.osgi.Builder;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.ShellClient;
+
+/**
+ * Runs the {@code kvorum>} lines of all pages, and the {@code $} lines of the pages about the shell and about plugins.
+ * Only the ports differ from the pages. The lines after a command are its output, with any numbers and with more lines.
+ */
+class ShellPagesTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path SHELL = ROOT.resolve("docs/operate/shell.md");
+    private static final Path PLUGINS = ROOT.resolve("docs/operate/plugins.md");
+    private static final String PROMPT = "kvorum> ";
+    private static final String JAR = "examples/storage-engine/target/example.journal-1.0.0.jar";
+
+    @TempDir
+    private static Path built;
+
+    @TempDir
+    private Path directory;
+
+    private final List<Process> processes = new ArrayList<>();
+    private final List<ShellClient> clients = new ArrayList<>();
+    private Seat seat;
+    private String address;
+    private boolean isolated;
+
+    /** A command of a page with its prompt, and the output that the page shows. */
+    private record Step(String line, List<String> output) {
+        boolean isInShell() {
+            return line.startsWith(PROMPT);
+        }
+
+        String command() {
+            return line.substring(line.indexOf(' ') + 1);
+        }
+    }
+
+    @BeforeAll
+    static void buildTheExample() throws Exception {
+        var classes = Files.createDirectory(built.resolve("classes"));
+        var arguments = new ArrayList<>(List.of(
+                "-proc:none", "-nowarn", "-d", classes.toString(), "-cp", System.getProperty("java.class.path")));
+        files(ROOT.resolve("examples/storage-engine/src/main"), ".java")
+                .forEach(file -> arguments.add(file.toString()));
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
+                .isZero();
+        try (var builder = new Builder()) {
+            builder.addClasspath(classes.toFile());
+            builder.addClasspath(Distribution.bundle("org.kvorum.api").toFile());
+            builder.addClasspath(Distribution.bundle("org.kvorum.bytes").toFile());
+            builder.setProperty("Bundle-SymbolicName", "example.journal");
+            builder.setProperty("Bundle-Version", "1.0.0");
+            builder.setProperty("Private-Package", "!org.kvorum.*,*");
+            builder.build().write(built.resolve("journal.jar").toFile());
+        }
+    }
+
+    @BeforeEach
+    void prepare() throws IOException {
+        seat = Seat.free(directory, "default");
+        var host = URI.create(seat.clientUrl()).getHost();
+        address = host + ":" + FreePorts.of(host, 1)[0];
+        Files.createDirectories(directory.resolve(JAR).getParent());
+        Files.copy(built.resolve("journal.jar"), directory.resolve(JAR));
+    }
+
+    @AfterEach
+    void end() throws Exception {
+        for (var client : clients) {
+            client.close();
+        }
+        for (var process : processes) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void thePageAboutTheShell() throws Exception {
+        var steps = steps(SHELL);
+        var terminal = steps.stream().skip(1).takeWhile(Step::isInShell).toList();
+
+        var typed = terminal.stream().map(step -> step.command() + "\n").collect(Collectors.joining());
+        var shown = terminal.stream().flatMap(step -> step.output().stream()).toList();
+        assertThat(runToEnd(steps.get(0).command(), typed).replace(PROMPT, "").lines())
+                .containsSubsequence(shown);
+
+        boolean hasNetcat = sh("command -v nc", "out").waitFor() == 0;
+        for (var step : steps.subList(1 + terminal.size(), steps.size())) {
+            if (!step.line().contains("| nc ")) {
+                run(step);
+            } else if (hasNetcat) {
+                assertThat(runToEnd(step.command(), "storage status --json\nexit\n"))
+                        .contains("\"value\":\"bbolt\"");
+            }
+        }
+        assumeTrue(hasNetcat, "the lines with nc need that program; all others have passed");
+    }
+
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void thePageAboutPluginsAndAllOthers(boolean mode) throws Exception {
+        isolated = mode;
+        for (var step : steps(PLUGINS)) {
+            run(step);
+        }
+        shell().await("platform", shown -> !shown.contains("journal") && !shown.contains("junk"));
+        assertThat(log())
+                .contains("installed plugin", "started plugin", "plugin could not be loaded", "removed plugin");
+
+        anEngineInUseIsReplacedAndRemoved();
+        aComponentFails();
+
+        var pages = new ArrayList<>(files(ROOT.resolve("docs"), ".md"));
+        pages.add(ROOT.resolve("README.md"));
+        pages.removeAll(List.of(SHELL, PLUGINS));
+        for (var page : pages) {
+            for (var step : steps(page)) {
+                if (step.isInShell()) {
+                    run(step);
+                }
+            }
+        }
+    }
+
+    private void anEngineInUseIsReplacedAndRemoved() throws Exception {
+        var jar = directory.resolve("plugins/journal.jar");
+        Files.copy(built.resolve("journal.jar"), jar);
+        shell().await("storage list", shown -> shown.contains("journal"));
+        shell().run("storage switch journal ; put kept yes");
+
+        // a newer version under another name, then the removal of the first
+        var newer = Files.move(TestBundles.newer(directory.resolve("newer"), jar), jar.resolveSibling("newer.jar"));
+        shell().await("platform", shown -> shown.contains("example.journal 1.0.1"));
+        Files.delete(jar);
+        shell().await("platform", shown -> !shown.contains("journal.jar"));
+        shell().await("get kept", "kept\nyes\n"::equals);
+
+        Files.delete(newer);
+        assertThat(shell().await("platform", shown -> !shown.contains("newer.jar")))
+                .containsPattern("member +default +waiting +for its engine")
+                .containsPattern("engine +journal +missing");
+        assertThat(log()).contains("the bundle of the storage engine has stopped, and so has the member");
+
+        Files.copy(built.resolve("journal.jar"), jar);
+        shell().await("get kept", "kept\nyes\n"::equals);
+        shell().run("storage switch bbolt");
+    }
+
+    private void aComponentFails() throws Exception {
+        var jar = TestBundles.makeOf(directory.resolve("plugins"), "test.stillborn", StillbornEngine.class);
+
+        shell().await("platform", shown -> shown.matches("(?s).*test.stillborn.jar +failed .*never activated.*"));
+        assertThat(log().lines())
+                .anyMatch(line -> line.contains("a component of the plugin has failed")
+                        && line.contains("this engine is never activated"));
+        Files.delete(jar);
+        shell().await("platform", shown -> !shown.contains("stillborn"));
+    }
+
+    private void run(Step step) throws Exception {
+        if (step.command().equals("platform")) {
+            // plugins need a moment
+            shell().await("platform", shown -> shows(step, shown.replace("isolated", "shared")));
+        } else if (step.isInShell()) {
+            var shown = shell().run(step.command());
+            assertThat(shown).as(step.line()).matches(text -> shows(step, text), "shows " + step.output());
+        } else if (step.command().endsWith(" &")) {
+            sh("exec " + step.command().substring(0, step.command().length() - 2), "log");
+            clients.add(new ShellClient(address, directory.resolve("default.etcd")));
+            shell().await("endpoint health", shown -> !shown.contains("Error"));
+        } else {
+            runToEnd(step.command(), "");
+        }
+    }
+
+    private static boolean shows(Step step, String output) {
+        var lines = output.lines().map(ShellPagesTest::general).toList();
+        return output.contains("Error:") == String.join("", step.output()).contains("Error:")
+                && step.output().stream()
+                        .filter(line -> !line.equals("…"))
+                        .allMatch(line -> lines.contains(general(line)));
+    }
+
+    private static String general(String line) {
+        return line.replaceAll("\\b[0-9a-f]{14,16}\\b|\\d+", "0")
+                .replace(".SNAPSHOT", "")
+                .replaceAll(" +", " ")
+                .strip();
+    }
+
+    private ShellClient shell() {
+        return clients.get(clients.size() - 1);
+    }
+
+    private String log() throws IOException {
+        return Files.readString(directory.resolve("log"));
+    }
+
+    private String runToEnd(String command, String input) throws Exception {
+        var process = sh(command, "out");
+        try (var in = process.getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.UTF_8));
+        }
+        assertThat(process.waitFor(KvorumFramework.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .as(command)
+                .isTrue();
+        var output = Files.readString(directory.resolve("out"));
+        assertThat(process.exitValue()).as("%s%n%s", command, output).isZero();
+        return output;
+    }
+
+    private Process sh(String command, String output) throws IOException {
+        var local = command.replace("127.0.0.1:2399", address).replace("127.0.0.1 2399", address.replace(':', ' '));
+        var builder = new ProcessBuilder("sh", "-c", local)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(output).toFile());
+        var variables = builder.environment();
+        variables.put("PATH", Distribution.home().resolve("bin") + ":" + variables.get("PATH"));
+        variables.put("KVORUM_ARCHIVE", "no");
+        variables.put("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        variables.put("ETCD_ISOLATE_BUNDLES", String.valueOf(isolated));
+        seat.properties().forEach((name, value) -> variables.put(variable(name), value));
+        variables.remove("ETCD_DATA_DIR");
+        var process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    private static String variable(String property) {
+        return property.replace("kvorum.config.", "ETCD_").replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+
+    private static List<Step> steps(Path page) throws IOException {
+        var steps = new ArrayList<Step>();
+        var blocks = Pattern.compile("(?ms)^ *```[a-z]*\n(.*?)^ *```").matcher(Files.readString(page));
+        while (blocks.find()) {
+            List<String> output = new ArrayList<>();
+            for (var line : blocks.group(1).lines().map(String::strip).toList()) {
+                if (line.startsWith(PROMPT) || line.startsWith("$ ")) {
+                    output = new ArrayList<>();
+                    steps.add(new Step(line, output));
+                } else if (!line.isEmpty()) {
+                    output.add(line);
+                }
+            }
+        }
+        return steps;
+    }
+
+    private static List<Path> files(Path folder, String ending) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(file -> file.toString().endsWith(ending))
+                    .sorted()
+                    .toList();
+        }
+    }
+}
