@@ -144,6 +144,8 @@ final class TerminalSession {
             } catch (EndOfFileException e) {
                 return false;
             } catch (UserInterruptException e) {
+                // the reader has taken the signal that was meant for the command
+                reader.getTerminal().raise(Terminal.Signal.INT);
                 throw new InterruptedIOException("interrupted");
             }
         }
