@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+# For a tag such as v0.1.0: runs the tests, makes the release, and keeps it as an artifact of the run. A person
+# publishes it; see docs/internals/releasing.md.
+name: Release
+
+on:
+  push:
+    tags: ['v[0-9]+.[0-9]+.[0-9]+']
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
+  release:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The last one builds; the image gets the other one.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: |
+            25
+            17
+      - run: sudo apt-get update
+      - name: Import the key, if there is one
+        env:
+          GPG_KEY: ${{ secrets.GPG_KEY }}
+        run: |
+          if [ -n "$GPG_KEY" ]; then
+            printf '%s\n' "$GPG_KEY" | gpg --batch --import
+            gpg --list-secret-keys --with-colons | awk -F: '$1 == "fpr" { print "KEY=" $10; exit }' >>"$GITHUB_ENV"
+          fi
+      - env:
+          KVORUM_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+        run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release ${KEY:+--sign "$KEY"} --output staged "${GITHUB_REF_NAME#v}"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: kvorum-${{ github.ref_name }}
+          path: |
+            staged/kvorum*
+            staged/SHA256SUMS*
+          if-no-files-found: error
