@@ -18,6 +18,8 @@
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>
     <kvorum.deb>${project.build.directory}/deb</kvorum.deb>
+    <!-- the archive and the package are not for a Maven repository -->
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencyManagement>
@@ -363,8 +365,8 @@
                   </manifest>
                 </jar>
                 <copy todir="${kvorum.home}">
-                  <fileset dir="${project.basedir}" includes="bin/**,conf/**,lib/**,monitoring/**,plugins/**,systemd/**"/>
-                  <fileset dir="${kvorum.root}" includes="LICENSE"/>
+                  <fileset dir="${project.basedir}" includes="bin/**,conf/**,lib/**,licenses/**,monitoring/**,plugins/**,systemd/**"/>
+                  <fileset dir="${kvorum.root}" includes="LICENSE,NOTICE"/>
                 </copy>
                 <chmod dir="${kvorum.home}/bin" includes="*" perm="755"/>
                 <!--
@@ -458,6 +460,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
               <outputFile>${project.build.directory}/artifacts.txt</outputFile>
             </configuration>
           </execution>

@@ -28,6 +28,9 @@
         <include>lib/**</include>
         <include>platform/**</include>
         <include>index.xml</include>
+        <include>licenses/**</include>
+        <include>LICENSE</include>
+        <include>NOTICE</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -47,9 +50,6 @@
     <fileSet>
       <directory>${kvorum.root}/docs</directory>
       <outputDirectory>usr/share/doc/kvorum</outputDirectory>
-      <includes>
-        <include>*.md</include>
-      </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -58,6 +58,7 @@
       <outputDirectory>usr/share/doc/kvorum/examples</outputDirectory>
       <includes>
         <include>conf/kvorum.yml</include>
+        <include>monitoring/*</include>
         <include>systemd/member.env</include>
       </includes>
       <fileMode>0644</fileMode>

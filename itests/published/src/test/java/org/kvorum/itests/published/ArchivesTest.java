@@ -111,6 +111,12 @@ final class ArchivesTest {
     }
 
     @Test
+    void packageHasThePagesOfAllShelves() {
+        assertThat(names(laidDown))
+                .contains("./usr/share/doc/kvorum/README.md", "./usr/share/doc/kvorum/operate/cluster.md");
+    }
+
+    @Test
     void packageAsksForAJavaAndMakesItsUser() {
         assertThat(text("control"))
                 .contains("Package: kvorum\n", "Architecture: all\n")
