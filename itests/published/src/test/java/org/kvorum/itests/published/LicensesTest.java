@@ -28,7 +28,8 @@ final class LicensesTest {
     private static final List<BuiltBundle> BUNDLES = BuiltBundle.all();
 
     /** The entries of a jar that do not show from which library they come. */
-    private static final Pattern COMMON = Pattern.compile(".*/|.*module-info\\.class|META-INF/([^/]+|services/.*)|org/kvorum/.*");
+    private static final Pattern COMMON =
+            Pattern.compile(".*/|.*module-info\\.class|META-INF/([^/]+|services/.*)|org/kvorum/.*");
 
     /** The libraries that are packed into our bundles, by the name of the bundle. */
     private static final Map<String, List<Library>> PACKED = new HashMap<>();
