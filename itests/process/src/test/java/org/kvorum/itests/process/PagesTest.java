@@ -62,7 +62,7 @@ final class PagesTest {
     @MethodSource("pages")
     void theCommandsWork(Path page, @TempDir Path folder) throws Exception {
         var script =
-                script(Files.readString(ROOT.resolve(page))).replaceAll("(?<=[\\s=])/(var/lib|etc)/", folder + "/$1/");
+                script(Files.readString(ROOT.resolve(page))).replaceAll("(?<=[\\s=])/(var/lib|etc|opt)/", folder + "/$1/");
         var etcd = etcd();
         assumeTrue(
                 !etcd.isEmpty()
