@@ -41,7 +41,8 @@ final class WritingTest {
             Pattern.compile("\\b(org\\.kvorum(?:\\.[a-z0-9]+)+|[A-Z][a-z0-9]+(?:[A-Z][a-z0-9]+)+)\\b");
 
     /** Names of other programs that only the pages use. */
-    private static final Set<String> FOREIGN = Set.of("TasksMax", "EtcdClusterExtension", "SystemCallFilter", "NoNewPrivileges", "ProtectHome", "PrivateTmp");
+    private static final Set<String> FOREIGN = Set.of(
+            "TasksMax", "EtcdClusterExtension", "SystemCallFilter", "NoNewPrivileges", "ProtectHome", "PrivateTmp");
 
     private static final Map<Path, String> PAGES = new TreeMap<>();
     private static final Map<Path, String> SOURCES = new TreeMap<>();

@@ -61,8 +61,8 @@ final class PagesTest {
     @ParameterizedTest
     @MethodSource("pages")
     void theCommandsWork(Path page, @TempDir Path folder) throws Exception {
-        var script =
-                script(Files.readString(ROOT.resolve(page))).replaceAll("(?<=[\\s=])/(var/lib|etc|opt)/", folder + "/$1/");
+        var script = script(Files.readString(ROOT.resolve(page)))
+                .replaceAll("(?<=[\\s='])/(var/lib|etc|opt)/", folder + "/$1/");
         var etcd = etcd();
         assumeTrue(
                 !etcd.isEmpty()
