@@ -63,7 +63,7 @@ final class FirstBytes extends ByteToMessageDecoder {
             var unused = tls.next()
                     .whenComplete((loaded, failure) -> ctx.executor().execute(() -> {
                         if (failure != null) {
-                            end.failed(ctx.channel(), HandshakeErrors.text(failure));
+                            end.failed(ctx.channel(), failure);
                             close(ctx);
                         } else if (!ctx.isRemoved()) {
                             begin(ctx, loaded);

@@ -4,7 +4,11 @@ package org.kvorum.tls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.nio.channels.NotYetConnectedException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +45,27 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         over = true;
     }
 
+    /** Reports a failure. A defect of the code gets its stack trace, and ends the connection. */
+    void failed(Channel channel, Throwable failure) {
+        failed(channel, HandshakeErrors.text(failure));
+        if (isDefect(failure)) {
+            LOG.error("a TLS handshake has failed by an error in the server", failure);
+            var unused = channel.close();
+        }
+    }
+
+    private static boolean isDefect(Throwable failure) {
+        var cause = failure.getCause();
+        if (cause != null && (failure instanceof DecoderException || failure instanceof CompletionException)) {
+            return isDefect(cause);
+        }
+        return failure instanceof Error
+                || cause instanceof Error
+                || (failure instanceof RuntimeException
+                        && !(failure instanceof RejectedExecutionException
+                                || failure instanceof NotYetConnectedException));
+    }
+
     void failed(Channel channel, String error) {
         if (!over) {
             over = true;
@@ -69,6 +94,6 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     /** The handler for TLS closes the connection itself. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        failed(ctx.channel(), HandshakeErrors.text(cause));
+        failed(ctx.channel(), cause);
     }
 }

@@ -41,6 +41,11 @@ final class RpcFailures {
                     ? RpcException.of(refused)
                     : unknown(refused.error().text());
         }
+        var error = RpcException.of(failure);
+        if (error.code() == StatusCode.UNKNOWN) {
+            // with its cause, for the log
+            return error;
+        }
         var message = failure.getMessage();
         return unknown(message == null ? failure.toString() : message);
     }

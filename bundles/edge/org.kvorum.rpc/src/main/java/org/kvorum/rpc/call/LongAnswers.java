@@ -10,6 +10,7 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.sockets.Defects;
 
 /**
  * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are refused after a
@@ -103,12 +104,12 @@ public final class LongAnswers implements AutoCloseable {
         }
         // Decides between sending and refusing: only one of them can complete it.
         var begun = new CompletableFuture<Void>();
-        var unused = begun.whenComplete((sent, reason) -> {
+        var unused = begun.whenComplete(Defects.logged((sent, reason) -> {
             if (reason != null) {
                 message.release();
                 outlet.fail(reason instanceof RpcException refusal ? refusal : noMemory());
             }
-        });
+        }));
         if (threads.execute(outlet.owner(), () -> streamWithinBudget(message, outlet, begun))) {
             begun.orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS);
         } else {

@@ -30,6 +30,7 @@ import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.sockets.Defects;
 
 /**
  * Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
@@ -113,13 +114,13 @@ public final class MemberGate implements CallGate, AutoCloseable {
                             method.handler().handle(context, request, held);
                             return held.sending;
                         })
-                        .whenComplete((sending, failure) -> {
+                        .whenComplete(Defects.logged((sending, failure) -> {
                             if (failure == null) {
                                 sending.accept(reply);
                             } else {
                                 reply.fail(RpcException.of(failure));
                             }
-                        });
+                        }));
             }
         } catch (RuntimeException e) {
             reply.fail(RpcException.of(e));

@@ -13,6 +13,7 @@ import org.kvorum.rpc.call.CallGate;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
+import org.kvorum.sockets.Defects;
 
 /**
  * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
@@ -59,7 +60,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
         if (turn == null) {
             openNow(handler);
         } else {
-            var unused = turn.whenComplete((done, failure) -> openNow(handler));
+            var unused = turn.whenComplete(Defects.logged((done, failure) -> openNow(handler)));
         }
     }
 
@@ -210,6 +211,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, CallGate.Lead
 
     @Override
     public void fail(RpcException error) {
+        Defects.log("a request has failed by an error in the server", error.getCause());
         answered();
         synchronized (sending) {
             if (!closed) {

@@ -17,6 +17,7 @@ import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
 import org.kvorum.rpc.http2.Exchange;
 import org.kvorum.rpc.http2.Request;
+import org.kvorum.sockets.Defects;
 
 /** A unary call. Its events arrive on the event loop of the connection; any thread may reply. */
 final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet {
@@ -80,7 +81,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
         if (turn == null) {
             handle(message);
         } else {
-            var unused = turn.whenComplete((done, failure) -> handle(message));
+            var unused = turn.whenComplete(Defects.logged((done, failure) -> handle(message)));
         }
     }
 
@@ -189,6 +190,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
             }
         } catch (IOException | RuntimeException e) {
             error = RpcException.of(e);
+            Defects.log("a request has failed by an error in the server", error.getCause());
             call.end(error.code(), error.text());
         }
         ended(error, length);
@@ -196,6 +198,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Outlet
 
     @Override
     public void fail(RpcException error) {
+        Defects.log("a request has failed by an error in the server", error.getCause());
         counted.end();
         call.end(error.code(), error.text());
         // etcd's interceptor counts an error as a message

@@ -12,6 +12,7 @@ import org.kvorum.rpc.call.CallGate;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Mounts;
+import org.kvorum.sockets.Defects;
 
 /** The JSON gateway. Each path is a method, and calls the same handler as over gRPC. */
 final class Gateway {
@@ -103,8 +104,8 @@ final class Gateway {
                 if (turn == null) {
                     gate.handle(mounted, method, context, request, reply);
                 } else {
-                    var unused =
-                            turn.whenComplete((done, failure) -> gate.handle(mounted, method, context, request, reply));
+                    var unused = turn.whenComplete(
+                            Defects.logged((done, failure) -> gate.handle(mounted, method, context, request, reply)));
                 }
             } catch (InvalidProtocolBufferException e) {
                 reply.fail(new RpcException(

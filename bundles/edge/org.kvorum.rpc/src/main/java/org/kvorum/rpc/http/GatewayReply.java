@@ -15,6 +15,7 @@ import org.kvorum.rpc.call.CountedMessage;
 import org.kvorum.rpc.call.LongAnswers;
 import org.kvorum.rpc.call.MountedMethod;
 import org.kvorum.rpc.call.Room;
+import org.kvorum.sockets.Defects;
 
 /** Answers a unary call as JSON. */
 final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
@@ -47,6 +48,13 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
 
     @Override
     public void send(Bytes response) {
+        String json;
+        try {
+            json = messages.decode(descriptor.getOutputType(), response);
+        } catch (RuntimeException | LinkageError e) {
+            fail(RpcException.of(e));
+            return;
+        }
         context.release();
         context.counted().responded(response.length());
         context.counted().end();
@@ -55,7 +63,7 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
             mounted.metrics().sent(response.length());
             mounted.metrics().handled(StatusCode.OK);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
-            exchange.answer(200, "application/json", Bytes.utf8(messages.decode(descriptor.getOutputType(), response)));
+            exchange.answer(200, "application/json", Bytes.utf8(json));
         }
     }
 
@@ -108,14 +116,17 @@ final class GatewayReply implements UnaryReply, LongAnswers.Outlet {
             exchange.end();
             mounted.metrics().sent((int) response.length());
             mounted.metrics().handled(StatusCode.OK);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
+            var error = RpcException.of(e);
+            Defects.log("a request has failed by an error in the server", error.getCause());
             exchange.abort();
-            mounted.metrics().handled(RpcException.of(e).code());
+            mounted.metrics().handled(error.code());
         }
     }
 
     @Override
     public void fail(RpcException error) {
+        Defects.log("a request has failed by an error in the server", error.getCause());
         context.release();
         refuse(error);
     }

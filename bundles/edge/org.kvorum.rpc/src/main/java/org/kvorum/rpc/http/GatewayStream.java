@@ -16,6 +16,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.CallGate;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.MountedMethod;
+import org.kvorum.sockets.Defects;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
 final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderStream {
@@ -70,10 +71,10 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
         if (turn == null) {
             openNow();
         } else {
-            var unused = turn.whenComplete((done, failure) -> exchange.later(Duration.ZERO, () -> {
+            var unused = turn.whenComplete(Defects.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
                 openNow();
                 catchUp();
-            }));
+            })));
         }
     }
 
@@ -218,6 +219,7 @@ final class GatewayStream implements HttpBody, ResponseStream, CallGate.LeaderSt
 
     @Override
     public void fail(RpcException error) {
+        Defects.log("a request has failed by an error in the server", error.getCause());
         synchronized (sending) {
             if (closed) {
                 return;

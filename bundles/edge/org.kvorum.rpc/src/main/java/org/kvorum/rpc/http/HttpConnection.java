@@ -7,7 +7,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -25,14 +24,11 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.net.HttpSide;
 import org.kvorum.sockets.BadRequest;
-import org.kvorum.sockets.ConnectionFailures;
+import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.RequestDecoder;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the requests of one connection, one after the other. Runs on the connection's event loop. */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final int HELD_MAX = 64;
 
     private final HttpRouter router;
@@ -164,9 +160,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // The connection is broken or contains invalid data: no answer is possible.
-        if (!ConnectionFailures.include(cause) && !(cause instanceof DecoderException)) {
-            LOG.warn("a connection of a client is closed after an error", cause);
-        }
+        Defects.log("a connection of a client is closed after an error", cause);
         close(ctx);
     }
 

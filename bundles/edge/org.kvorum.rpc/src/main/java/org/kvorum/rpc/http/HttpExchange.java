@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.sockets.AddressText;
+import org.kvorum.sockets.Defects;
 
 /** A request and its response, which any thread may send, but only once. */
 final class HttpExchange {
@@ -210,7 +211,7 @@ final class HttpExchange {
     /** Runs the task on the event loop of the connection after a delay. Returns an action that cancels it. */
     Runnable later(Duration delay, Runnable task) {
         var bounded = delay.compareTo(LONGEST_DELAY) < 0 ? delay : LONGEST_DELAY;
-        var scheduled = connection.eventLoop().schedule(task, bounded.toNanos(), TimeUnit.NANOSECONDS);
+        var scheduled = Defects.watched(connection.eventLoop().schedule(task, bounded.toNanos(), TimeUnit.NANOSECONDS));
         return () -> scheduled.cancel(false);
     }
 

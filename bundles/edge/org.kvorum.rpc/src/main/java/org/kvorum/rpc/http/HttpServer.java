@@ -10,6 +10,7 @@ import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.http2.CallEvents;
 import org.kvorum.rpc.http2.WebExchange;
 import org.kvorum.rpc.net.HttpSide;
+import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.RequestDecoder;
 
 /** Serves the requests that are not for gRPC, with the same handlers over HTTP/1.1 and HTTP/2. */
@@ -48,6 +49,7 @@ final class HttpServer implements HttpSide {
         var connection = new HttpConnection(router, memory.part(pipeline.channel()));
         // Each handler is added directly after the same one, so the last one added is the first.
         pipeline.addAfter(after, null, connection);
+        pipeline.addAfter(after, null, FailedWrites.INSTANCE);
         pipeline.addAfter(after, null, new DateStamp(clock));
         pipeline.addAfter(after, null, new HttpResponseEncoder());
         pipeline.addAfter(after, null, new RequestDecoder(HEAD_BYTES_MAX, connection::reserve));

@@ -12,6 +12,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.sockets.Defects;
 import org.kvorum.text.JsonString;
 
 /** Serves the read-only pages: version, metrics and variables. */
@@ -81,9 +82,10 @@ final class Pages {
                                     : page;
                         },
                         loop)
-                .whenComplete((page, failure) -> {
+                .whenComplete(Defects.logged((page, failure) -> {
                     scrapesInFlight.decrementAndGet();
                     if (failure != null) {
+                        Defects.log("cannot make the page of the metrics", failure);
                         scrapes.add(1, "500");
                         exchange.text(500, RpcException.of(failure).text() + "\n");
                     } else {
@@ -93,7 +95,7 @@ final class Pages {
                         }
                         exchange.answer(200, page.contentType(), page.body());
                     }
-                });
+                }));
     }
 
     /** Updates the metric of the cluster version. The version is a label, so a change must remove the old series. */
@@ -115,8 +117,10 @@ final class Pages {
     /** Answers with the variables of Go's expvar package, as far as they are meaningful here. */
     void variables(HttpExchange exchange) {
         var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
-                .exceptionally(failure -> "0")
-                .thenAccept(limit -> variables(exchange, limit));
+                .whenComplete(Defects.logged((limit, failure) -> {
+                    Defects.log("cannot make the page of the metrics", failure);
+                    variables(exchange, failure == null ? limit : "0");
+                }));
     }
 
     /** Reads the limit of open files from the metrics page, which already contains it. */

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.rpc.call.ClientMemory;
-import org.kvorum.sockets.ConnectionFailures;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.kvorum.sockets.Defects;
 
 /**
  * The server's side of one HTTP/2 connection (RFC 9113), made for gRPC. It must receive the first bytes of the client,
@@ -39,8 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** How much a client may send on one stream before the call has accepted it. */
     static final int STREAM_WINDOW_BYTES = 1 << 20;
-
-    private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
 
     private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
     private static final int HEAD_BYTES_MAX = 1 << 20;
@@ -362,9 +358,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (!ConnectionFailures.include(cause)) {
-            LOG.warn("a connection of a client is closed after an error", cause);
-        }
+        Defects.log("a connection of a client is closed after an error", cause);
         var unused = ctx.close();
     }
 
@@ -947,9 +941,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void checkDeadlinesAt(long nanos) {
         deadlineNanos = nanos;
-        deadlineTimer = context()
+        deadlineTimer = Defects.watched(context()
                 .executor()
-                .schedule(this::checkDeadlines, Math.max(0, nanos - ticker.nanos()), TimeUnit.NANOSECONDS);
+                .schedule(this::checkDeadlines, Math.max(0, nanos - ticker.nanos()), TimeUnit.NANOSECONDS));
     }
 
     /** One timer serves all calls of the connection, because nearly all end long before their deadline. */
@@ -990,7 +984,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void checkIdleAfter(long nanos) {
-        idleTimer = context().executor().schedule(this::checkIdle, nanos, TimeUnit.NANOSECONDS);
+        idleTimer = Defects.watched(context().executor().schedule(this::checkIdle, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** Pings a client that has sent nothing for a while, and disconnects it if it does not answer. */

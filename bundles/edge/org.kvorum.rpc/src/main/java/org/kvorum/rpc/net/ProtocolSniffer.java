@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.http2.Http2Connection;
 import org.kvorum.rpc.http2.SocketReads;
+import org.kvorum.sockets.Defects;
 import org.kvorum.tls.CertificateNames;
 
 /**
@@ -54,6 +55,13 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             var unused = ctx.close();
         }
         super.userEventTriggered(ctx, event);
+    }
+
+    /** A client may also fail before its first request, for example with an alert of TLS. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        Defects.log("a connection of a client is closed after an error", cause);
+        var unused = ctx.close();
     }
 
     @Override

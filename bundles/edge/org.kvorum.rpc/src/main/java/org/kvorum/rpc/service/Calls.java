@@ -13,6 +13,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryHandler;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.sockets.Defects;
 
 /** Sends the answers of the member as replies. */
 final class Calls {
@@ -48,13 +49,13 @@ final class Calls {
             send(reply, longEncoder, encoder, result.join());
             return;
         }
-        var unused = result.whenComplete((value, failure) -> {
+        var unused = result.whenComplete(Defects.logged((value, failure) -> {
             if (failure != null) {
                 reply.fail(RpcException.of(failure));
             } else {
                 send(reply, longEncoder, encoder, value);
             }
-        });
+        }));
     }
 
     /** Refuses the call if there is an error; returns whether it did. */

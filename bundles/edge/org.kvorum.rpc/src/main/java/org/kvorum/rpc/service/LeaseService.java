@@ -26,6 +26,7 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.sockets.Defects;
 
 /** {@code etcdserverpb.Lease}. */
 public final class LeaseService implements RpcService {
@@ -211,12 +212,12 @@ public final class LeaseService implements RpcService {
                 long revision = member.store().revision();
                 var renewal = member.renewLease(id, context.caller());
                 boolean atOnce = renewal.isDone();
-                var unused = renewal.whenComplete((ttl, failure) -> {
+                var unused = renewal.whenComplete(Defects.logged((ttl, failure) -> {
                     renewed(id, revision, ttl, failure);
                     if (!atOnce) {
                         renewAll();
                     }
-                });
+                }));
                 if (!atOnce) {
                     return;
                 }

@@ -16,6 +16,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.sockets.Defects;
 
 /**
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only
@@ -94,7 +95,7 @@ final class RangeStream implements RequestStream {
     }
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
-        var unused = result.whenComplete((read, failure) -> {
+        var unused = result.whenComplete(Defects.logged((read, failure) -> {
             if (failure != null) {
                 out.fail(RpcException.of(failure));
                 return;
@@ -104,7 +105,7 @@ final class RangeStream implements RequestStream {
             } catch (RuntimeException e) {
                 out.fail(RpcException.of(e));
             }
-        });
+        }));
     }
 
     private void chunk(RangeRequest request, RangeResult.Rows rows) {

@@ -15,6 +15,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.sockets.Defects;
 
 /**
  * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A
@@ -59,13 +60,13 @@ final class SnapshotStream implements RequestStream {
             out.fail(RpcException.of(e));
             return;
         }
-        var unused = member.snapshot(context.caller()).whenComplete((opened, failure) -> {
+        var unused = member.snapshot(context.caller()).whenComplete(Defects.logged((opened, failure) -> {
             if (failure != null) {
                 out.fail(RpcException.of(failure));
             } else {
                 begin(opened);
             }
-        });
+        }));
     }
 
     @Override

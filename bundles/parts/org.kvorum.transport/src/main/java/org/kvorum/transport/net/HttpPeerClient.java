@@ -28,6 +28,7 @@ import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.sockets.Defects;
 
 /** Sends requests to peers over HTTP/1.1. */
 public final class HttpPeerClient implements PeerClient {
@@ -188,7 +189,7 @@ public final class HttpPeerClient implements PeerClient {
             answer.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
             return;
         }
-        var unused = requests.send(url, request.get(), timeout).whenComplete((reply, failure) -> {
+        var unused = requests.send(url, request.get(), timeout).whenComplete(Defects.logged((reply, failure) -> {
             var reason = String.valueOf(failure);
             if (failure == null) {
                 try {
@@ -211,7 +212,7 @@ public final class HttpPeerClient implements PeerClient {
                 answer.completeExceptionally(
                         new PeerUnavailableException("no answer from " + url.text() + ": " + reason));
             }
-        });
+        }));
     }
 
     private static FullHttpRequest get(String path) {

@@ -3,6 +3,7 @@ package org.kvorum.transport.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
@@ -25,11 +26,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.FailedWrites;
 
 /** Sends requests with short answers, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class HttpRequests {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final String FAILURES = "failures";
     private static final int IDLE_MAX = 4;
 
     private final PeerLoop loop;
@@ -114,7 +118,18 @@ public final class HttpRequests {
     private static final class ClientPipeline extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            channel.pipeline().addLast(new HttpClientCodec(), new HttpObjectAggregator(ANSWER_BYTES_MAX));
+            channel.pipeline()
+                    .addLast(new HttpClientCodec(), new HttpObjectAggregator(ANSWER_BYTES_MAX), FailedWrites.INSTANCE)
+                    .addLast(FAILURES, new Failures());
+        }
+    }
+
+    /** The last handler of a connection, also while it is idle. */
+    private static final class Failures extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Defects.log("a connection to a peer is closed after an error", cause);
+            context.close();
         }
     }
 
@@ -139,6 +154,11 @@ public final class HttpRequests {
                 fail(new IOException("transport is closed"));
                 return;
             }
+            if (connected.pipeline().get(FAILURES) == null) {
+                // Netty removes all handlers of a connection that has ended.
+                fail(new IOException("connection to " + url.text() + " ended before the request"));
+                return;
+            }
             request = null;
             channel = connected;
             if (open.add(connected)) {
@@ -147,7 +167,7 @@ public final class HttpRequests {
                     lost(url, connected);
                 });
             }
-            connected.pipeline().addLast("answer", new AnswerHandler(this));
+            connected.pipeline().addBefore(FAILURES, "answer", new AnswerHandler(this));
             connected.writeAndFlush(sent).addListener(done -> {
                 if (!done.isSuccess()) {
                     fail(done.cause());
@@ -207,6 +227,7 @@ public final class HttpRequests {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             exchange.fail(cause);
+            context.fireExceptionCaught(cause);
         }
     }
 }

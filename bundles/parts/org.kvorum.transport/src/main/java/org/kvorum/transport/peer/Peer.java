@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
+import org.kvorum.sockets.Defects;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
@@ -68,7 +69,7 @@ public final class Peer {
         messagesIn.dial();
         appendsIn.dial();
         long beat = local.options().readTimeout().toNanos() / 3;
-        heartbeats = local.loop()
+        heartbeats = Defects.watched(local.loop()
                 .executor()
                 .scheduleWithFixedDelay(
                         () -> {
@@ -77,10 +78,11 @@ public final class Peer {
                         },
                         beat,
                         beat,
-                        TimeUnit.NANOSECONDS);
+                        TimeUnit.NANOSECONDS));
         long probe =
                 Math.max(beat, local.options().readTimeout().minus(PROBE_MARGIN).toNanos());
-        probes = local.loop().executor().scheduleWithFixedDelay(prober::probe, probe, probe, TimeUnit.NANOSECONDS);
+        probes = Defects.watched(
+                local.loop().executor().scheduleWithFixedDelay(prober::probe, probe, probe, TimeUnit.NANOSECONDS));
     }
 
     /** Returns the writing end of a stream, for a connection from the peer. */

@@ -11,6 +11,7 @@ import java.util.Deque;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
@@ -70,7 +71,7 @@ final class Pipeline {
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
         var unused = local.requests()
                 .send(url, request, local.options().readTimeout())
-                .whenComplete((reply, failure) -> {
+                .whenComplete(Defects.logged((reply, failure) -> {
                     inFlight--;
                     if (failure == null) {
                         answered(url, bytes.length(), reply);
@@ -78,7 +79,7 @@ final class Pipeline {
                         failed(url, SendFailure.NOT_REACHED, String.valueOf(failure));
                     }
                     next();
-                });
+                }));
     }
 
     private void answered(PeerUrl url, int bytes, HttpReply reply) {

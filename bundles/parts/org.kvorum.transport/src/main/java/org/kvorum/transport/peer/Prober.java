@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -56,7 +57,7 @@ final class Prober {
         local.headers().stamp(request.headers());
         var unused = local.requests()
                 .send(urls.pick(), request, local.options().readTimeout())
-                .whenComplete((reply, failure) -> {
+                .whenComplete(Defects.logged((reply, failure) -> {
                     asking = false;
                     if (failure == null && reply.status() == 200) {
                         answered(reply, local.environment().ticker().nanos() - begun);
@@ -69,7 +70,7 @@ final class Prober {
                                 .addKeyValue("error", failure == null ? "status " + reply.status() : text(failure))
                                 .log("prober detected unhealthy status");
                     }
-                });
+                }));
     }
 
     void close() {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.FailedWrites;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -91,7 +93,11 @@ final class SnapshotUpload {
             @Override
             protected void initChannel(Channel opened) {
                 opened.pipeline()
-                        .addLast(new HttpClientCodec(), new HttpObjectAggregator(ANSWER_BYTES_MAX), new AnswerReader());
+                        .addLast(
+                                new HttpClientCodec(),
+                                new HttpObjectAggregator(ANSWER_BYTES_MAX),
+                                FailedWrites.INSTANCE,
+                                new AnswerReader());
             }
         };
         local.loop().connect(url, local.options().dialTimeout(), initializer).addListener(done -> {
@@ -193,7 +199,8 @@ final class SnapshotUpload {
         if (timer != null) {
             timer.cancel(false);
         }
-        timer = local.loop().executor().schedule(() -> end(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        timer = Defects.watched(
+                local.loop().executor().schedule(() -> end(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     private void answered(int status, String text) {
@@ -271,6 +278,7 @@ final class SnapshotUpload {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Defects.log("a connection to a peer is closed after an error", cause);
             end(cause.toString());
         }
     }

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.ConnectionFailures;
+import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.FailedWrites;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerBackoff;
@@ -99,6 +101,7 @@ final class StreamInlet {
                                         new HttpDecoderConfig().setMaxChunkSize(CHUNK_BYTES_MAX), false, false),
                                 new ReadTimeoutHandler(
                                         local.options().readTimeout().toNanos(), TimeUnit.NANOSECONDS),
+                                FailedWrites.INSTANCE,
                                 new Reader(url));
             }
         };
@@ -166,7 +169,8 @@ final class StreamInlet {
 
     private void retryLater() {
         assert retry == null && channel == null : "two tries at once";
-        retry = local.loop().executor().schedule(this::dial, backoff.next().toNanos(), TimeUnit.NANOSECONDS);
+        retry = Defects.watched(
+                local.loop().executor().schedule(this::dial, backoff.next().toNanos(), TimeUnit.NANOSECONDS));
     }
 
     private String describe() {

@@ -18,6 +18,7 @@ import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.sockets.Admission;
+import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.SocketFile;
@@ -113,6 +114,7 @@ public final class PeerPort implements AutoCloseable {
                         .addLast(
                                 new RequestDecoder(HEADER_BYTES_MAX, bytes -> true),
                                 new HttpResponseEncoder(),
+                                FailedWrites.INSTANCE,
                                 new ReceivingTimeout(REQUEST_SECONDS),
                                 new PeerConnection(
                                         exchange -> router.apply(exchange),

@@ -16,6 +16,7 @@ import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.StatusMessage;
@@ -234,7 +235,7 @@ final class QuestionEndpoints {
             CompletionStage<T> stage,
             Function<T, FullHttpResponse> answer,
             FullHttpResponse failed) {
-        stage.whenComplete((reply, failure) -> local.loop().run(() -> {
+        stage.whenComplete(Defects.logged((reply, failure) -> local.loop().run(() -> {
             if (failure == null) {
                 failed.release();
                 exchange.answer(answer.apply(reply));
@@ -245,6 +246,6 @@ final class QuestionEndpoints {
                         .log("cannot answer a peer");
                 exchange.answer(failed);
             }
-        }));
+        })));
     }
 }

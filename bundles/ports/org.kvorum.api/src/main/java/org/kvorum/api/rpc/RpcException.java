@@ -5,6 +5,7 @@ import java.io.Serial;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
@@ -24,7 +25,11 @@ public final class RpcException extends RuntimeException {
      * @param message etcd's text
      */
     public RpcException(StatusCode code, String message) {
-        super(message, null, false, false);
+        this(code, message, null);
+    }
+
+    private RpcException(StatusCode code, String message, @Nullable Throwable cause) {
+        super(message, cause, false, false);
         this.code = code;
     }
 
@@ -33,7 +38,10 @@ public final class RpcException extends RuntimeException {
         return new RpcException(error.status(), error.text());
     }
 
-    /** Returns the gRPC error for the failure of a future. */
+    /**
+     * Returns the gRPC error for the failure of a future. An unexpected failure becomes the cause of the error, and the
+     * edge logs it when it answers.
+     */
     public static RpcException of(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof RequestException refused) {
@@ -58,7 +66,7 @@ public final class RpcException extends RuntimeException {
             return new RpcException(StatusCode.CANCELED, "context canceled");
         }
         var text = cause.getMessage();
-        return new RpcException(StatusCode.UNKNOWN, text == null ? cause.toString() : text);
+        return new RpcException(StatusCode.UNKNOWN, text == null ? cause.toString() : text, cause);
     }
 
     /** Returns the cause of a wrapped failure. */

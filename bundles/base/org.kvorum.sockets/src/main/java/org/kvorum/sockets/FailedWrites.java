@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.sockets;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+
+/**
+ * Closes a connection after a write that has failed by a defect, and logs the defect. Netty tells such a failure only
+ * to the future of the write. The place of this handler is between the encoders and the handler that writes.
+ */
+@Sharable
+public final class FailedWrites extends ChannelOutboundHandlerAdapter {
+    /** The handler for all connections. */
+    public static final FailedWrites INSTANCE = new FailedWrites();
+
+    private static final ChannelFutureListener CHECK = FailedWrites::check;
+
+    private FailedWrites() {}
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+        // The failure of a void promise goes to exceptionCaught.
+        var unused = ctx.write(message, promise.isVoid() ? promise : promise.addListener(CHECK));
+    }
+
+    private static void check(ChannelFuture write) {
+        if (!write.isSuccess() && Defects.include(write.cause())) {
+            Defects.log("a connection is closed after an error in a write", write.cause());
+            var unused = write.channel().close();
+        }
+    }
+}
