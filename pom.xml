@@ -136,6 +136,8 @@
     <failsafe.version>3.3.2</failsafe.version>
     <commons.compress.version>1.28.0</commons.compress.version>
     <karaf.version>4.4.8</karaf.version>
+    <!-- for the tests of the published POMs: it selects Netty 4.1 -->
+    <spring.boot.version>3.5.6</spring.boot.version>
     <tlatools.version>1.1.0</tlatools.version>
     <jmh.version>1.37</jmh.version>
   </properties>

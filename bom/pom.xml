@@ -13,11 +13,64 @@
   <packaging>pom</packaging>
 
   <name>kvorum-bom</name>
-  <description>The versions of Kvorum's bundles that belong together</description>
+  <description>The versions of Kvorum's bundles, and of the libraries that they need</description>
 
-  <!-- One entry for each folder of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them anew. -->
   <dependencyManagement>
     <dependencies>
+      <!-- The libraries that a member shares with an application, and with clients such as jetcd. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>${protobuf.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <!-- org.kvorum.tls contains classes of it, which must not meet those of another version. -->
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcutil-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <!-- One for each folder of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them anew. -->
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.api</artifactId>
@@ -259,7 +312,7 @@
   <build>
     <plugins>
       <!--
-        Published without its parent: whoever imports this list would import the parent's list of libraries and test
+        Published without its parent: whoever imports this list would import the parent's list of all libraries and test
         tools as well.
       -->
       <plugin>
@@ -278,6 +331,7 @@
               <flattenedPomFilename>kvorum-bom.pom</flattenedPomFilename>
               <pomElements>
                 <properties>remove</properties>
+                <dependencyManagement>extended_interpolate</dependencyManagement>
               </pomElements>
             </configuration>
           </execution>

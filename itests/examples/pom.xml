@@ -37,6 +37,17 @@
       <artifactId>org.kvorum.storage.contract</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- What the projects of PublishedPomsTest depend on. -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.embed</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The parent of the bundles takes versions from it. -->
     <dependency>
       <groupId>org.kvorum</groupId>
@@ -113,7 +124,10 @@
                 <maven.home>${maven.home}</maven.home>
                 <repository.built>${project.build.directory}/repository</repository.built>
                 <repository.local>${settings.localRepository}</repository.local>
-                <example>${kvorum.root}/examples/storage-engine</example>
+                <root>${kvorum.root}</root>
+                <network>offline=${settings.offline}</network>
+                <kvorum.version>${project.version}</kvorum.version>
+                <spring.boot.version>${spring.boot.version}</spring.boot.version>
                 <distribution>${kvorum.root}/distro/target/kvorum</distribution>
                 <scratch>${project.build.directory}</scratch>
               </systemPropertyVariables>

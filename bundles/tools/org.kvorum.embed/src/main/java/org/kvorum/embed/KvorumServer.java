@@ -103,6 +103,7 @@ public final class KvorumServer implements AutoCloseable {
      */
     public static KvorumServer launch(KvorumConfig config) {
         try {
+            Libraries.check();
             var parts = new FoundParts();
             var server = new KvorumServer(Settings.completed(config), parts);
             server.serveWhenReady();

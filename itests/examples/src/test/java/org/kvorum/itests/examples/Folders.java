@@ -16,6 +16,7 @@ final class Folders {
     /** Replaces the target by a copy of the source, without files from builds and starts. */
     static Path copy(Path source, Path target) throws IOException {
         delete(target);
+        Files.createDirectories(target.getParent());
         for (var path : listed(source)) {
             var below = source.relativize(path);
             if (!Set.of("target", "cache").contains(below.getName(0).toString())) {
@@ -25,7 +26,7 @@ final class Folders {
         return target;
     }
 
-    private static void delete(Path folder) throws IOException {
+    static void delete(Path folder) throws IOException {
         if (Files.exists(folder)) {
             for (var path :
                     listed(folder).stream().sorted(Comparator.reverseOrder()).toList()) {

@@ -9,10 +9,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kvorum.itests.support.FreePorts;
 
 /** A single member of a distribution, used over JSON. Ends with the virtual machine that started it. */
@@ -27,23 +27,35 @@ final class Member implements AutoCloseable {
 
     /** Starts the program of the distribution, with its data and log in the folder. */
     Member(Path home, Path folder, String... flags) throws IOException {
+        this(
+                folder,
+                new ProcessBuilder(
+                        Stream.concat(Stream.of(home.resolve("bin/kvorum").toString()), Stream.of(flags))
+                                .toList()));
+    }
+
+    /** Starts a program. Its environment gives it free ports, and a folder for its data. */
+    Member(Path folder, ProcessBuilder program) throws IOException {
         log = Files.createTempFile(folder, "log", ".txt");
         var ports = FreePorts.of(2);
         clientUrl = "http://127.0.0.1:" + ports[0];
         var peerUrl = "http://127.0.0.1:" + ports[1];
-        var command = new ArrayList<>(List.of(
-                home.resolve("bin/kvorum").toString(),
-                "--data-dir=" + folder.resolve("data"),
-                "--listen-client-urls=" + clientUrl,
-                "--advertise-client-urls=" + clientUrl,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl,
-                "--initial-cluster=default=" + peerUrl));
-        command.addAll(List.of(flags));
-        var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().put("KVORUM_ARCHIVE", "no");
-        process = builder.start();
+        var environment = program.environment();
+        if (program.command().stream().noneMatch(word -> word.contains("--data-dir"))) {
+            environment.put("ETCD_DATA_DIR", folder.resolve("data").toString());
+        }
+        environment.put("ETCD_LISTEN_CLIENT_URLS", clientUrl);
+        environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl);
+        environment.put("ETCD_LISTEN_PEER_URLS", peerUrl);
+        environment.put("ETCD_INITIAL_ADVERTISE_PEER_URLS", peerUrl);
+        environment.put("ETCD_INITIAL_CLUSTER", "default=" + peerUrl);
+        environment.put("KVORUM_ARCHIVE", "no");
+        process = program.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+    }
+
+    String clientUrl() {
+        return clientUrl;
     }
 
     Member awaitReady() throws IOException, InterruptedException {

@@ -2,40 +2,74 @@
 package org.kvorum.itests.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example engine, built only from published artifacts, in distributions that do not contain it. */
+/**
+ * The example engine, built only from published artifacts, in distributions that do not contain it. The commands are
+ * those of docs/extend/write-an-engine.md.
+ */
 class StorageEngineExampleTest {
+    private static final String EXAMPLE = "examples/storage-engine";
     private static final int KEYS = 200;
 
-    private static Path jar = Path.of("");
+    private static Checkout checkout = new Checkout(Path.of(""));
+    private static Page page = new Page(List.of());
 
     @TempDir
     private Path folder;
 
     @BeforeAll
     static void build() throws IOException, InterruptedException {
-        jar = ExampleBuild.jar();
+        page = Page.of("write-an-engine.md", "shell");
+        assertThat(page.blocks())
+                .as("blocks of commands, each of which needs a test here")
+                .hasSize(5);
+        checkout = Checkout.named("engine");
+        Folders.copy(
+                Checkout.setting("root").resolve(EXAMPLE), checkout.folder().resolve(EXAMPLE));
+        checkout.script("kvorum", "exec '" + distribution().resolve("bin/kvorum") + "' \"$@\"");
+        // The running build has done what the first line does.
+        assertThat(checkout.run(page.with("./mvnw").replaceFirst("./mvnw .*install.*\n", "")))
+                .containsPattern("Tests run: [1-9][0-9]+, Failures: 0, Errors: 0, Skipped: 0");
+    }
+
+    @Test
+    void theExampleStoresAKey() throws IOException, InterruptedException {
+        assumeThat(checkout.run("command -v curl || true"))
+                .as("curl is installed")
+                .isNotEmpty();
+        try (var member = start(page.with("--plugins-dir").replace("/tmp/kvorum", folder.toString()))) {
+            var requests = page.with("curl")
+                    .replace("/tmp/kvorum", folder.toString())
+                    .replace("http://localhost:2379", member.clientUrl());
+            assertThat(checkout.run(requests)).contains("\"value\":\"YmFy\"", " journal\n");
+        }
+    }
+
+    private Member start(String line) throws IOException, InterruptedException {
+        return new Member(folder, checkout.shell("exec " + line)).awaitReady();
     }
 
     @Test
     void jarInTheFolderForPluginsKeepsTheStoreOfAMember() throws IOException, InterruptedException {
-        var home = Folders.copy(distribution(), folder.resolve("kvorum"));
-        Files.copy(jar, home.resolve("plugins").resolve(jar.getFileName()));
-        try (var member = new Member(home, folder, "--storage-engine=journal").awaitReady()) {
+        Folders.copy(distribution(), checkout.folder().resolve("distro/target/kvorum"));
+        checkout.run(page.with("cp "));
+        try (var member = start(page.with("bin/kvorum"))) {
             for (int i = 0; i < KEYS; i++) {
                 member.put("key" + i, "value" + i);
             }
             assertHasAll(member);
             assertThat(folder.resolve("data/member/kvorum/journal/journal")).isNotEmptyFile();
         }
-        try (var again = new Member(home, folder, "--storage-engine=journal").awaitReady()) {
+        try (var again = start(page.with("bin/kvorum"))) {
             assertHasAll(again);
             again.put("after", "the kill");
         }
@@ -44,7 +78,9 @@ class StorageEngineExampleTest {
     @Test
     void pluginsDirIsUsedAndABrokenJarIsSkipped() throws IOException, InterruptedException {
         var plugins = Files.createDirectory(folder.resolve("further"));
-        Files.copy(jar, plugins.resolve("engine.jar"));
+        Files.copy(
+                checkout.folder().resolve(EXAMPLE + "/target/example.journal-1.0.0.jar"),
+                plugins.resolve("engine.jar"));
         Files.writeString(plugins.resolve("broken.jar"), "this is no jar");
         var member = new Member(distribution(), folder, "--storage-engine=journal", "--plugins-dir=" + plugins);
         try (member) {
@@ -73,6 +109,6 @@ class StorageEngineExampleTest {
     }
 
     private static Path distribution() {
-        return ExampleBuild.setting("distribution");
+        return Checkout.setting("distribution");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +14,16 @@ import org.junit.jupiter.api.Test;
 /** Tests the published lists of bundles. */
 final class ListsTest {
     private static final Path BOM = BuiltBundle.ROOT.resolve("bom/pom.xml");
+    private static final Set<String> LIBRARIES = Set.of(
+            "io.netty:netty-bom",
+            "com.google.protobuf:protobuf-bom",
+            "io.grpc:grpc-bom",
+            "com.google.code.gson:gson",
+            "com.google.guava:guava",
+            "org.slf4j:slf4j-api",
+            "org.bouncycastle:bcprov-jdk18on",
+            "org.bouncycastle:bcutil-jdk18on",
+            "org.bouncycastle:bcpkix-jdk18on");
 
     @Test
     void billOfMaterialsNamesEveryBundle() {
@@ -25,19 +36,20 @@ final class ListsTest {
                               </dependency>
                         """.formatted(bundle.artifactId()))
                 .collect(Collectors.joining());
-        new Listing(BOM, "<dependencyManagement>\n    <dependencies>\n", "    </dependencies>\n").isNow(entries);
+        new Listing(BOM, "writes them anew. -->\n", "    </dependencies>\n").isNow(entries);
     }
 
     @Test
     void publishedBillOfMaterialsContainsNothingElse() throws Exception {
         var pom = Files.readString(BuiltBundle.ROOT.resolve("bom/target/kvorum-bom.pom"));
         assertThat(pom)
-                .doesNotContain("<parent>", "<properties>", "<build>")
+                .doesNotContain("<parent>", "<properties>", "<build>", "${")
                 .contains("<licenses>", "<url>https://kvorum.org</url>\n  </scm>", "<developers>");
         assertThat(Pattern.compile("<groupId>([^<]+)</groupId>\\s*<artifactId>([^<]+)</artifactId>")
                         .matcher(pom)
                         .results()
-                        .map(found -> found.group(1) + ":" + found.group(2)))
+                        .map(found -> found.group(1) + ":" + found.group(2))
+                        .filter(name -> !LIBRARIES.contains(name)))
                 .containsExactlyInAnyOrderElementsOf(Stream.concat(
                                 Stream.of("kvorum-bom"),
                                 BuiltBundle.all().stream().map(BuiltBundle::artifactId))
