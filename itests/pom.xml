@@ -20,6 +20,7 @@
     <module>checker</module>
     <module>examples</module>
     <module>embedded</module>
+    <module>karaf</module>
     <module>mixed</module>
     <module>model</module>
     <module>modules</module>

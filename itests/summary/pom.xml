@@ -43,6 +43,11 @@
           </dependency>
           <dependency>
             <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.itests.karaf</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
             <artifactId>org.kvorum.itests.mixed</artifactId>
             <version>${project.version}</version>
           </dependency>

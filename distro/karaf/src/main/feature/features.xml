@@ -6,31 +6,8 @@
 -->
 <features name="kvorum-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="kvorum" version="${project.version}" description="A member of an etcd cluster">
-    <feature>scr</feature>
-    <!--
-      The distribution's bundles, except those that Karaf already has; `./mvnw -pl itests/published test
-      -Dkvorum.rewrite` updates this list.
-    -->
-    <bundle dependency="true">mvn:com.google.guava/failureaccess/1.0.3</bundle>
-    <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
-    <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>
-    <bundle dependency="true">mvn:com.h2database/h2-mvstore/2.4.240</bundle>
-    <bundle dependency="true">mvn:com.google.code.findbugs/jsr305/3.0.2</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-common/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-handler/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.22.Final</bundle>
-    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.86.Final/jar/linux-x86_64</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.22.Final</bundle>
-    <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-x86_64</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.10</bundle>
+    <feature version="${project.version}">kvorum-libraries</feature>
+    <!-- `./mvnw -pl itests/published test -Dkvorum.rewrite` updates this list. -->
     <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth.jwt/${project.version}</bundle>
@@ -42,7 +19,6 @@
     <bundle>mvn:org.kvorum/org.kvorum.discovery.etcd/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.discovery.fixed/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.env.system/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.grpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.lease/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.local/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.lock/${project.version}</bundle>
@@ -64,17 +40,52 @@
     <bundle>mvn:org.kvorum/org.kvorum.wal/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.watch/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.xodus/${project.version}</bundle>
-    <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.36.2</bundle>
-    <bundle dependency="true">mvn:com.google.protobuf/protobuf-java-util/4.36.2</bundle>
-    <bundle dependency="true">mvn:org.snakeyaml/snakeyaml-engine/3.2</bundle>
     <!-- end of the member's bundles -->
   </feature>
+  <feature name="kvorum-config" version="${project.version}" description="Members from .cfg files">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.configadmin/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-shell" version="${project.version}" description="The commands of the scope kvorum">
+    <feature>shell</feature>
+    <!-- The command config changes settings through it. -->
+    <feature version="${project.version}">kvorum-config</feature>
+    <bundle dependency="true">mvn:info.picocli/picocli/${picocli.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.cli/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.shell/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-console" version="${project.version}" description="The console for browsers, on the client ports">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.console/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-tracing" version="${project.version}" description="Traces for a collector of OpenTelemetry">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.tracing/${project.version}</bundle>
+  </feature>
   <feature name="kvorum-client" version="${project.version}" description="jetcd, a client of etcd">
+    <feature version="${project.version}">kvorum-libraries</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.jetcd/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-boringssl" version="${project.version}" description="Faster TLS, only for Linux on x86-64">
+    <!-- Elsewhere the fragment does not attach, and Karaf would refresh Netty at each later installation. -->
+    <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.86.Final/jar/linux-x86_64</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
+    <!-- end of BoringSSL -->
+  </feature>
+  <!--
+    One list for the member and the client. Karaf refreshes a bundle, and restarts all that use it, when a later feature
+    brings a package that the bundle imports optionally, or a fragment for it: gRPC imports Netty's proxies, which only
+    jetcd needs, and epoll, which only a member needs. With one list, the first feature brings all of these.
+  -->
+  <feature name="kvorum-libraries" version="${project.version}" description="The libraries of Kvorum" hidden="true">
+    <feature prerequisite="true">wrap</feature>
     <feature>scr</feature>
-    <!-- the same for a client -->
+    <!-- All except those that Karaf already has; the same command updates them. -->
     <bundle dependency="true">mvn:dev.failsafe/failsafe/3.3.2</bundle>
     <bundle dependency="true">mvn:com.google.guava/failureaccess/1.0.3</bundle>
+    <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
     <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>
+    <bundle dependency="true">mvn:com.h2database/h2-mvstore/2.4.240</bundle>
     <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
@@ -88,10 +99,14 @@
     <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-resolver-dns/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.22.Final</bundle>
+    <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-x86_64</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
+    <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.10</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.grpc/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.jetcd/${project.version}</bundle>
     <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.36.2</bundle>
-    <!-- end of the client's bundles -->
+    <bundle dependency="true">wrap:mvn:com.google.protobuf/protobuf-java-util/4.36.2$overwrite=merge&amp;Import-Package=com.google.protobuf;version=4.36.2,com.google.gson.*</bundle>
+    <bundle dependency="true">mvn:org.snakeyaml/snakeyaml-engine/3.2</bundle>
+    <!-- end of the libraries -->
   </feature>
 </features>

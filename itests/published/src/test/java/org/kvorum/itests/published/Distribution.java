@@ -21,6 +21,11 @@ final class Distribution {
         return files(HOME.resolve("bundle"), ".jar");
     }
 
+    /** Returns the bundles for operators. */
+    static List<Path> platform() {
+        return files(HOME.resolve("platform"), ".jar");
+    }
+
     /** Returns the bundles that a client needs. */
     static List<Path> clientBundles() {
         return files(CLIENT.resolve("export/client"), ".jar");

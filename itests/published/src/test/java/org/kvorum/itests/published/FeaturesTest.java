@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,19 +28,43 @@ final class FeaturesTest {
             "slf4j-api", "pax-logging exports it",
             "org.apache.felix.scr", "in Karaf's feature scr",
             "org.osgi.service.component", "in Karaf's feature scr",
+            "jsr305", "it would refresh JLine, and so end the user's shell; only annotations, of protobuf-java-util",
             "org.osgi.util.function", "in Karaf's framework",
             "org.osgi.util.promise", "in Karaf's framework");
 
     @Test
-    void serverFeatureHasTheBundlesOfTheDistribution() throws Exception {
+    void memberFeatureHasTheOwnBundlesOfTheDistribution() throws Exception {
         new Listing(FEATURES, "updates this list. -->\n", "    <!-- end of the member's bundles -->")
-                .isNow(elements(Distribution.bundles(), Distribution.TARGET));
+                .isNow(elements(artifactsOf(Distribution.bundles(), Distribution.TARGET)
+                        .filter(artifact -> !artifact.isLibrary())));
     }
 
     @Test
-    void clientFeatureHasTheBundlesAClientResolvesWith() throws Exception {
-        new Listing(FEATURES, "the same for a client -->\n", "    <!-- end of the client's bundles -->")
-                .isNow(elements(Distribution.clientBundles(), Distribution.CLIENT));
+    void memberAndClientShareOneListOfLibraries() throws Exception {
+        new Listing(FEATURES, "the same command updates them. -->\n", "    <!-- end of the libraries -->")
+                .isNow(elements(Stream.concat(
+                                artifactsOf(Distribution.bundles(), Distribution.TARGET),
+                                artifactsOf(Distribution.clientBundles(), Distribution.CLIENT))
+                        .filter(artifact -> artifact.isLibrary() && !artifact.isBoringSsl())));
+    }
+
+    @Test
+    void boringSslHasAFeatureOfItsOwn() throws Exception {
+        new Listing(FEATURES, "at each later installation. -->\n", "    <!-- end of BoringSSL -->")
+                .isNow(elements(
+                        artifactsOf(Distribution.bundles(), Distribution.TARGET).filter(Artifact::isBoringSsl)));
+    }
+
+    @Test
+    void everyOwnBundleOfThePlatformAndOfTheClientIsInAFeature() throws Exception {
+        assertThat(FEATURES)
+                .content()
+                .contains(Stream.concat(
+                                artifactsOf(Distribution.platform(), Distribution.TARGET),
+                                artifactsOf(Distribution.clientBundles(), Distribution.CLIENT))
+                        .filter(artifact -> !artifact.isLibrary())
+                        .map(Artifact::element)
+                        .toList());
     }
 
     @Test
@@ -50,13 +76,17 @@ final class FeaturesTest {
                 .containsAll(LEFT_OUT.keySet());
     }
 
-    private static String elements(List<Path> jars, Path target) throws IOException {
+    private static Stream<Artifact> artifactsOf(List<Path> jars, Path target) throws IOException {
         var artifacts = artifacts(target);
         var names = jars.stream().map(jar -> jar.getFileName().toString()).toList();
         assertThat(artifacts).as("dependencies in %s", target).containsKeys(names.toArray(String[]::new));
-        return names.stream()
-                .map(artifacts::get)
-                .filter(artifact -> !LEFT_OUT.containsKey(artifact.artifactId()))
+        return names.stream().map(artifacts::get).filter(artifact -> !LEFT_OUT.containsKey(artifact.artifactId()));
+    }
+
+    private static String elements(Stream<Artifact> artifacts) {
+        return artifacts
+                .distinct()
+                .sorted(Comparator.comparing(Artifact::artifactId))
                 .map(Artifact::element)
                 .collect(Collectors.joining());
     }
@@ -67,6 +97,14 @@ final class FeaturesTest {
      * @param version a version, or the placeholder for the build's own version in the features' file
      */
     private record Artifact(String groupId, String artifactId, String classifier, String version) {
+        boolean isBoringSsl() {
+            return artifactId.startsWith("netty-tcnative");
+        }
+
+        boolean isLibrary() {
+            return !groupId.equals("org.kvorum") || artifactId.equals("org.kvorum.grpc");
+        }
+
         /**
          * Returns the element for the features' file. Libraries are used if they are available already; native code,
          * which no bundle imports, must be requested.
@@ -77,6 +115,14 @@ final class FeaturesTest {
         }
 
         private String url() {
+            // without its import of jsr305
+            return artifactId.equals("protobuf-java-util")
+                    ? "wrap:" + mavenUrl() + "$overwrite=merge&amp;Import-Package=com.google.protobuf;version="
+                            + version + ",com.google.gson.*"
+                    : mavenUrl();
+        }
+
+        private String mavenUrl() {
             return "mvn:" + groupId + "/" + artifactId + "/" + version
                     + (classifier.isEmpty() ? "" : "/jar/" + classifier);
         }

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.karaf;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PrivilegedExceptionAction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import javax.security.auth.Subject;
+import org.apache.karaf.jaas.boot.principal.RolePrincipal;
+import org.apache.karaf.shell.api.console.SessionFactory;
+import org.junit.Test;
+import org.junit.runner.RunWith;
+import org.ops4j.pax.exam.Configuration;
+import org.ops4j.pax.exam.Option;
+import org.ops4j.pax.exam.junit.PaxExam;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.util.tracker.ServiceTracker;
+
+/** Follows docs/extend/osgi.md in the shell of Karaf. No feature may disturb the bundles that run already. */
+@RunWith(PaxExam.class)
+public class FeaturesIT {
+    static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    private final List<String> stopped = new CopyOnWriteArrayList<>();
+
+    @Configuration
+    public Option[] karaf() {
+        return KarafOptions.all();
+    }
+
+    @Test
+    public void membersRunWhileFeaturesComeAndGo() throws Exception {
+        watchForStops();
+        var steps = Page.blocks("karaf");
+        assertEquals("blocks of commands in the page", 4, steps.size());
+
+        run(steps.get(0));
+        await(() -> get("2379", "/health"), "\"health\":\"true\"");
+
+        run(steps.get(1));
+        await(() -> post("2379", "/v3/maintenance/status"), "\"raftTerm\":");
+        await(() -> get("2379", "/console/"), "<title>");
+        assertTrue(shell("bundle:list -s").lines().anyMatch(line -> line.matches(".*Active.*org.kvorum.jetcd")));
+
+        await(() -> run(steps.get(2)), "OK\ngreeting\nhello\n");
+
+        var file = Path.of(System.getProperty("karaf.etc"), "org.kvorum.member-n1.cfg");
+        Files.writeString(file, Page.blocks("properties").get(1));
+        await(() -> get("22379", "/health"), "\"health\":\"true\"");
+        await(() -> run(steps.get(3)), "localhost:" + System.getProperty("port.22379"));
+        assertEquals(List.of(), stopped);
+
+        Files.delete(file);
+        await(() -> get("22379", "/health"), "refused");
+        shell("feature:uninstall kvorum-client kvorum-console kvorum-tracing");
+        stopped.removeIf(name -> name.matches("org.kvorum.(jetcd|console|tracing)|dev.failsafe|io.netty.*dns"));
+        assertEquals(List.of(), stopped);
+        await(() -> shell("kvorum:get greeting"), "hello");
+    }
+
+    @Test
+    public void aClientRunsWhileAMemberIsInstalled() throws Exception {
+        var first = Page.blocks("karaf").get(0).lines().toList();
+        shell(first.get(0));
+        if ((System.getProperty("os.name") + " " + System.getProperty("os.arch")).equals("Linux amd64")) {
+            shell("feature:install kvorum-boringssl");
+        }
+        shell("feature:install kvorum-client");
+        watchForStops();
+        shell(first.get(1));
+        await(() -> get("2379", "/health"), "\"health\":\"true\"");
+        assertEquals(List.of(), stopped);
+    }
+
+    private void watchForStops() {
+        context().addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STOPPING) {
+                stopped.add(event.getBundle().getSymbolicName());
+            }
+        });
+    }
+
+    /** Runs the lines one after the other, and returns their output. */
+    private static String run(String block) throws Exception {
+        var output = new StringBuilder();
+        for (var line : block.lines().toList()) {
+            output.append(shell(line));
+        }
+        return output.toString();
+    }
+
+    /** Runs a line as the user of Karaf's terminal. */
+    @SuppressWarnings("removal") // Karaf 4.4 reads the roles from there
+    private static String shell(String line) throws Exception {
+        var sessions = new ServiceTracker<>(context(), SessionFactory.class, null);
+        sessions.open();
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        var roles = Set.of(new RolePrincipal("admin"), new RolePrincipal("manager"), new RolePrincipal("viewer"));
+        PrivilegedExceptionAction<Object> command = () -> {
+            var factory = (SessionFactory) sessions.waitForService(PATIENCE.toMillis());
+            try (var session = factory.create(InputStream.nullInputStream(), out, out)) {
+                return session.execute(line);
+            }
+        };
+        var task = new FutureTask<>(() -> Subject.doAs(new Subject(true, roles, Set.of(), Set.of()), command));
+        new Thread(task).start();
+        try {
+            var result = task.get();
+            return bytes.toString(StandardCharsets.UTF_8) + (result == null ? "" : result);
+        } finally {
+            sessions.close();
+        }
+    }
+
+    private static BundleContext context() {
+        return FrameworkUtil.getBundle(FeaturesIT.class).getBundleContext();
+    }
+
+    private static String get(String port, String path) throws IOException {
+        return ask("GET", port, path);
+    }
+
+    private static String post(String port, String path) throws IOException {
+        return ask("POST", port, path);
+    }
+
+    private static String ask(String method, String port, String path) throws IOException {
+        var url = "http://localhost:" + System.getProperty("port." + port) + path;
+        var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+        connection.setRequestMethod(method);
+        try (var in = connection.getInputStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (ConnectException closed) {
+            return "refused";
+        }
+    }
+
+    /** Repeats an action until its answer contains a text: components start after the installation has returned. */
+    private static void await(Callable<String> action, String text) throws InterruptedException {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            Exception failure;
+            try {
+                var answer = action.call();
+                if (answer.contains(text)) {
+                    return;
+                }
+                failure = new IllegalStateException("the last answer was " + answer);
+            } catch (Exception e) {
+                failure = e;
+            }
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("no answer with " + text + ": " + failure, failure);
+            }
+            Thread.sleep(100);
+        }
+    }
+}
