@@ -3,15 +3,11 @@ package org.kvorum.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,8 +25,6 @@ import org.osgi.framework.Constants;
 /** The code that docs/extend/in-process.md shows. */
 @SuppressWarnings("try") // a lock is held and not asked anything
 final class GuideTest {
-    private static final Path ROOT = Path.of("../../..").toAbsolutePath().normalize();
-    private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
     private Path directory;
@@ -102,34 +96,5 @@ final class GuideTest {
             }
         }
         assertThat(listener.limits()).containsOnly(Map.entry("conf/a", "1"), Map.entry("conf/b", "2"));
-    }
-
-    @Test
-    void theGuideShowsOnlyCodeThatIsTested() throws IOException {
-        var tested = normal(tests("parts/org.kvorum.local") + tests("edge/org.kvorum.metrics"));
-        var guide = Files.readString(ROOT.resolve("docs/extend/in-process.md"));
-        var snippets = SNIPPET.matcher(guide)
-                .results()
-                .map(found -> normal(found.group(1)))
-                .toList();
-        assertThat(snippets).hasSizeGreaterThan(4).allSatisfy(snippet -> assertThat(tested)
-                .contains(snippet));
-    }
-
-    private static String tests(String bundle) throws IOException {
-        var text = new StringBuilder();
-        try (Stream<Path> files =
-                Files.walk(ROOT.resolve("bundles").resolve(bundle).resolve("src/test/java"))) {
-            for (var file :
-                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
-                text.append(Files.readString(file));
-            }
-        }
-        return text.toString();
-    }
-
-    /** Ignores white space. */
-    private static String normal(String code) {
-        return code.replaceAll("\\s+", "");
     }
 }

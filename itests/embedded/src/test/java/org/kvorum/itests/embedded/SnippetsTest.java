@@ -10,17 +10,21 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/** All Java examples in the documentation are parts of tests. */
+/** All Java examples on the pages of docs/extend are parts of tests, or of an example that is tested. */
 class SnippetsTest {
     private static final Path ROOT = Path.of("../..");
 
     private static final List<Path> SOURCES = List.of(
             ROOT.resolve("bundles/tools/org.kvorum.embed/src/test/java"),
             ROOT.resolve("bundles/testing/org.kvorum.junit/src/test/java"),
+            ROOT.resolve("bundles/parts/org.kvorum.local/src/test/java"),
+            ROOT.resolve("bundles/edge/org.kvorum.metrics/src/test/java"),
+            ROOT.resolve("itests/osgi/src/test/java/org/kvorum/itests/osgi/brought"),
+            ROOT.resolve("examples/storage-engine/src"),
             Path.of("src/test/resources"));
 
     private static final Pattern BLOCK = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
@@ -28,8 +32,11 @@ class SnippetsTest {
     /** Marks omitted code. */
     private static final String GAP = "// …";
 
-    static Stream<String> snippets() throws IOException {
-        var text = Files.readString(ROOT.resolve("docs/extend/embedding.md"));
+    private static Stream<String> snippets() throws IOException {
+        String text;
+        try (var pages = Files.list(ROOT.resolve("docs/extend"))) {
+            text = pages.sorted().map(SnippetsTest::text).collect(Collectors.joining());
+        }
         return BLOCK.matcher(text)
                 .results()
                 .flatMap(block -> Arrays.stream(block.group(1).split(GAP, -1)))
@@ -37,10 +44,11 @@ class SnippetsTest {
                 .filter(snippet -> !snippet.isEmpty());
     }
 
-    @ParameterizedTest
-    @MethodSource("snippets")
-    void isTried(String snippet) throws IOException {
-        assertThat(sources()).anyMatch(source -> source.contains(snippet));
+    @Test
+    void everySnippetIsTried() throws IOException {
+        var sources = sources();
+        assertThat(snippets()).hasSizeGreaterThan(20).allMatch(snippet -> sources.stream()
+                .anyMatch(source -> source.contains(snippet)));
     }
 
     private static List<String> sources() throws IOException {
@@ -64,11 +72,8 @@ class SnippetsTest {
         }
     }
 
-    /** Normalizes white space, because the formatter breaks lines at other places than the documentation. */
+    /** Removes white space, because the formatter breaks lines at other places than the documentation. */
     private static String inOneLine(String text) {
-        return text.replaceAll("\\s+", " ")
-                .replace(" .", ".")
-                .replace("( ", "(")
-                .strip();
+        return text.replaceAll("\\s+", "");
     }
 }
