@@ -172,4 +172,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The shell of Karaf 4.4 does not work on these JDKs. Pax Exam would report a failed assumption as a success. -->
+    <profile>
+      <id>too-new-for-karaf</id>
+      <activation>
+        <jdk>[23,)</jdk>
+      </activation>
+      <properties>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+  </profiles>
 </project>
