@@ -28,16 +28,22 @@ final class PluginFile {
     private static final Pattern PACKAGE = Pattern.compile(
             "(?s).*missing requirement [^;]*; (?:\\(&)?\\(osgi\\.wiring\\.package=([^)]+)\\)(?:\\(version>=([^)]+)\\))?");
 
+    /** How long other plugins wait for the code of this one. It may still start later. */
+    private static final long PATIENCE_MILLIS = 10_000;
+
     private final Path jar;
     private final SafePlaces places;
 
     /** Why the file was not installed. The bundle of an earlier file may still run. */
-    private String refusal = "";
+    private volatile String refusal = "";
 
     /** Why the bundle does not start. */
-    private String failure = "";
+    private volatile String failure = "";
 
-    private @Nullable Bundle bundle;
+    private volatile @Nullable Bundle bundle;
+
+    /** The thread that has started the bundle last. */
+    private @Nullable Thread starter;
 
     PluginFile(Path jar, SafePlaces places) {
         this.jar = jar;
@@ -87,6 +93,12 @@ final class PluginFile {
      * @param changed whether the file is new; otherwise an unchanged refusal is not logged again
      */
     boolean load(BundleContext context, boolean changed) {
+        if (!Files.exists(jar)) {
+            return refuse("it is a link to a missing file", "delete the link, or correct it", changed);
+        }
+        if (!interruptStart()) {
+            return refuse("the previous version does not stop", "restart the process", changed);
+        }
         var objection = objection(jar, places);
         if (objection.isPresent()) {
             return refuse(objection.get(), "only root and the member's user may be able to change plugins", changed);
@@ -149,8 +161,41 @@ final class PluginFile {
         return false;
     }
 
-    /** Starts the bundle, if there is one. The same failure is logged only once. */
+    /** Starts the bundle, if there is one, on a thread of its own. The same failure is logged only once. */
     void start(BundleContext context) {
+        if (starter != null && starter.isAlive()) {
+            return;
+        }
+        var thread = new Thread(() -> startNow(context), "kvorum-plugin-start");
+        thread.setDaemon(true);
+        starter = thread;
+        thread.start();
+        if (!endsInTime(thread)) {
+            failure = "its activator or one of its components has not returned yet";
+            warn(failure, "wait, or replace or delete the jar");
+        }
+    }
+
+    /** Returns whether no start is running any more. While one runs, the framework cannot change the bundle. */
+    private boolean interruptStart() {
+        var thread = starter;
+        if (thread == null) {
+            return true;
+        }
+        thread.interrupt();
+        return endsInTime(thread);
+    }
+
+    private static boolean endsInTime(Thread thread) {
+        try {
+            thread.join(PATIENCE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
+    }
+
+    private void startNow(BundleContext context) {
         var installed = bundle().orElse(null);
         if (installed == null || isActive()) {
             failure = "";
@@ -183,6 +228,10 @@ final class PluginFile {
                                 : "replace the jar, or delete it");
             }
             failure = reason;
+        } catch (RuntimeException e) {
+            // also when the framework stops
+            failure = reason(e);
+            warn(failure, "copy the jar again");
         }
     }
 
@@ -194,6 +243,9 @@ final class PluginFile {
             return;
         }
         try {
+            if (!interruptStart()) {
+                throw new BundleException("its start does not end");
+            }
             installed.uninstall();
             log(installed, "removed plugin");
         } catch (BundleException e) {

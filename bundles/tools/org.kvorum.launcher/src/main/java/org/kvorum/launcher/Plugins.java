@@ -6,7 +6,6 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,8 +59,8 @@ final class Plugins {
 
     private Map<Path, String> seen = Map.of();
 
-    /** The problem of each jar, or an empty text. */
-    private volatile Map<Path, String> report = Map.of();
+    /** A copy of the plugins for other threads. */
+    private volatile Map<Path, PluginFile> shown = Map.of();
 
     /**
      * Creates the plugins without installing them.
@@ -119,7 +118,7 @@ final class Plugins {
         seen = files();
         apply(context, false);
         var refused = new ArrayList<Refusal>();
-        for (var jar : report.entrySet()) {
+        for (var jar : report().entrySet()) {
             if (!jar.getValue().isEmpty()) {
                 refused.add(new Refusal(jar.getKey(), jar.getValue()));
             }
@@ -132,7 +131,7 @@ final class Plugins {
      * shell. The service has only types of the JDK, because the launcher and the bundles may load others twice.
      */
     void watch(BundleContext context, BooleanSupplier stopping) {
-        Supplier<Map<Path, String>> states = () -> report;
+        Supplier<Map<Path, String>> states = this::report;
         context.registerService(Supplier.class, states, FrameworkUtil.asDictionary(Map.of("kvorum.plugins", "true")));
         var thread = new Thread(() -> follow(context, stopping), "kvorum-plugins");
         thread.setDaemon(true);
@@ -197,14 +196,15 @@ final class Plugins {
         }
         refresh(context, outdated);
         // install all before starting the first one, because they may depend on each other
+        plugins.values().stream().filter(wanted::contains).forEach(plugin -> plugin.start(context));
+        shown = new LinkedHashMap<>(plugins);
+    }
+
+    /** Returns the problem of each jar, or an empty text. Thread-safe. */
+    private Map<Path, String> report() {
         var problems = new LinkedHashMap<Path, String>();
-        for (var plugin : plugins.entrySet()) {
-            if (wanted.contains(plugin.getValue())) {
-                plugin.getValue().start(context);
-            }
-            problems.put(plugin.getKey(), plugin.getValue().problem());
-        }
-        report = Collections.unmodifiableMap(problems);
+        shown.forEach((jar, plugin) -> problems.put(jar, plugin.problem()));
+        return problems;
     }
 
     /** Makes other bundles give up the old classes of these ones, and waits for that. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -147,6 +148,28 @@ class PluginsTest {
         assertThat(after(plugins)).isEqualTo(both);
         Files.delete(twin);
         assertThat(after(plugins)).isEqualTo(Map.of("user 0.0.0", Bundle.INSTALLED));
+    }
+
+    @Test
+    void aStartThatDoesNotEndHoldsUpNoOtherPlugin() throws IOException {
+        var context = framework.getBundleContext();
+        // like an activator, this runs inside of the start
+        context.addBundleListener((SynchronousBundleListener) event -> {
+            if (event.getType() == BundleEvent.STARTING
+                    && event.getBundle().getSymbolicName().equals("hanging")) {
+                while (!Thread.interrupted()) {
+                    LockSupport.park();
+                }
+            }
+        });
+        var hanging = jar("a.jar", Map.of("Bundle-SymbolicName", "hanging"));
+        jar("b.jar", Map.of("Bundle-SymbolicName", "sound"));
+        var plugins = new Plugins(List.of(folder), new SafePlaces(storage));
+
+        assertThat(plugins.start(context)).singleElement().asString().contains("a.jar", "has not returned");
+        assertThat(states()).containsEntry("sound 0.0.0", Bundle.ACTIVE);
+        Files.delete(hanging);
+        assertThat(after(plugins)).containsOnlyKeys("sound 0.0.0");
     }
 
     private Map<String, Integer> after(Plugins plugins) {
