@@ -100,7 +100,6 @@
     <gogo.runtime.version>1.1.6</gogo.runtime.version>
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.shell.version>1.1.4</gogo.shell.version>
-    <gogo.jline.version>1.1.8</gogo.jline.version>
     <jline.version>3.30.17</jline.version>
     <felix.log.version>1.3.0</felix.log.version>
 
@@ -457,11 +456,6 @@
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.gogo.shell</artifactId>
         <version>${gogo.shell.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.felix</groupId>
-        <artifactId>org.apache.felix.gogo.jline</artifactId>
-        <version>${gogo.jline.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -238,8 +238,6 @@ final class Container {
         settings.put("felix.cache.locking", "false");
         // registering URL handlers with the JDK slows down the start, and URLs here have their own
         settings.put("felix.service.urlhandlers", "false");
-        // Gogo's own shell, if an operator starts it, would run etc/gosh_profile of the working directory
-        settings.put("gosh.home", scratch.toString());
         settings.putAll(platform.settings(scratch));
         return settings;
     }

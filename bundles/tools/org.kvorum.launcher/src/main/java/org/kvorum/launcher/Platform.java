@@ -29,9 +29,6 @@ import org.slf4j.LoggerFactory;
 final class Platform {
     private static final Logger LOG = LoggerFactory.getLogger(Platform.class);
 
-    /** The shell uses this bundle as a library. Started, it would open a shell of its own at the terminal. */
-    private static final String TERMINAL = "org.apache.felix.gogo.jline";
-
     private static final String WATCHED = ".*\\.(cfg|config)";
 
     /**
@@ -79,9 +76,7 @@ final class Platform {
                 "felix.fileinstall.enableConfigSave",
                 "false",
                 "felix.fileinstall.log.level",
-                "1",
-                "gosh.args",
-                "--nointeractive --noshutdown");
+                "1");
     }
 
     private boolean isSafe(Path path) {
@@ -170,7 +165,7 @@ final class Platform {
                 return;
             }
             try {
-                if (isWanted(bundle)) {
+                if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
                     bundle.start(Bundle.START_TRANSIENT);
                 }
             } catch (BundleException | IllegalStateException e) {
@@ -178,11 +173,6 @@ final class Platform {
             }
         }
         LOG.atDebug().addKeyValue("bundles", bundles.size()).log("platform started");
-    }
-
-    private static boolean isWanted(Bundle bundle) {
-        return bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT
-                && !TERMINAL.equals(bundle.getSymbolicName());
     }
 
     /** Logs a failure, unless the framework is stopping, which makes starts fail. */

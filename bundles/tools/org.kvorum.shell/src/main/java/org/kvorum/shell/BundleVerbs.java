@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,17 +12,24 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.jar.JarInputStream;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
 import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The commands that change bundles, in Kvorum's own shell. They replace those of Felix, which say nothing, and whose
@@ -28,6 +37,18 @@ import org.osgi.framework.wiring.FrameworkWiring;
  */
 final class BundleVerbs implements Converter {
     private static final long REFRESH_SECONDS = 300;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BundleVerbs.class);
+
+    /** The bundles whose services the shell needs. */
+    private static final Set<String> NEEDED = Set.of(
+            "org.apache.felix.scr",
+            "org.apache.felix.configadmin",
+            "org.apache.felix.gogo.runtime",
+            "org.kvorum.config",
+            "org.kvorum.configadmin",
+            "org.kvorum.env.system",
+            "org.kvorum.shell");
 
     private final BundleContext context;
 
@@ -45,8 +66,8 @@ final class BundleVerbs implements Converter {
 
     void addTo(ShellSession session) {
         add(session, "start", words -> each("start", words, "started", one -> one.start(Bundle.START_TRANSIENT)));
-        add(session, "stop", words -> each("stop", words, "stopped", one -> one.stop(Bundle.STOP_TRANSIENT)));
-        add(session, "uninstall", words -> each("uninstall", words, "uninstalled", Bundle::uninstall));
+        add(session, "stop", words -> each("stop", words, "stopped", BundleVerbs::stop));
+        add(session, "uninstall", words -> each("uninstall", words, "uninstalled", BundleVerbs::uninstall));
         add(session, "install", this::install);
         add(session, "update", this::update);
         add(session, "refresh", this::refresh);
@@ -56,7 +77,12 @@ final class BundleVerbs implements Converter {
     private static void add(ShellSession session, String name, Verb verb) {
         Function command = (gogo, arguments) -> {
             var words = arguments.stream().map(String::valueOf).toList();
-            return words.contains("--help") ? ShellHelp.of(name) : verb.run(words);
+            if (words.contains("--help")) {
+                return ShellHelp.of(name);
+            }
+            var result = verb.run(words);
+            LOG.atInfo().addKeyValue("result", result).log("a command of the shell has changed bundles");
+            return result;
         };
         session.put(name, command);
         session.put("felix:" + name, command);
@@ -73,13 +99,66 @@ final class BundleVerbs implements Converter {
         return done + " " + names(bundles);
     }
 
+    private static void stop(Bundle bundle) throws BundleException {
+        requireUnneeded(bundle);
+        bundle.stop(Bundle.STOP_TRANSIENT);
+    }
+
+    private static void uninstall(Bundle bundle) throws BundleException {
+        requireUnneeded(bundle);
+        var users = users(bundle).map(BundleWiring::getBundle).distinct().toList();
+        if (!users.isEmpty()) {
+            throw new ShellException("the packages of " + bundle.getSymbolicName() + " are in use by " + names(users));
+        }
+        bundle.uninstall();
+    }
+
+    private static void requireUnneeded(Bundle bundle) {
+        if (NEEDED.contains(String.valueOf(bundle.getSymbolicName()))) {
+            throw new ShellException(
+                    "the shell needs " + bundle.getSymbolicName() + ", so nobody could start it again");
+        }
+    }
+
+    /** Returns the other bundles that import packages of a bundle. */
+    private static Stream<BundleWiring> users(Bundle bundle) {
+        return Stream.ofNullable(bundle.adapt(BundleWiring.class))
+                .flatMap(wiring -> wiring.getProvidedWires(BundleRevision.PACKAGE_NAMESPACE).stream())
+                .map(BundleWire::getRequirerWiring)
+                .filter(user -> user.getBundle().getBundleId() != bundle.getBundleId());
+    }
+
     private String install(List<String> words) throws BundleException, IOException {
         if (words.size() != 1) {
             throw new ShellException(ShellHelp.misused("install"));
         }
         var url = url(words.get(0));
-        var bundle = context.installBundle(url.toString(), url.toURL().openStream());
+        var bundle = context.installBundle(url.toString(), open(url, null));
         return "installed " + bundle.getSymbolicName() + "; 'start " + bundle.getBundleId() + "' starts it";
+    }
+
+    /**
+     * Reads a jar and checks it, because a failed update would leave the bundle stopped or replaced by another one.
+     *
+     * @param wanted its symbolic name; {@code null} for any
+     */
+    private static InputStream open(URI url, @Nullable String wanted) throws IOException {
+        byte[] content;
+        try (var in = url.toURL().openStream()) {
+            content = in.readAllBytes();
+        }
+        try (var jar = new JarInputStream(new ByteArrayInputStream(content))) {
+            var manifest = jar.getManifest();
+            var header = manifest == null ? null : manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME);
+            if (header == null) {
+                throw new ShellException(url + " is not a bundle: a jar that begins with a manifest with a name");
+            }
+            var name = header.split(";", 2)[0].strip();
+            if (wanted != null && !wanted.equals(name)) {
+                throw new ShellException(url + " is the bundle " + name + ", not " + wanted + "; 'install' adds it");
+            }
+        }
+        return new ByteArrayInputStream(content);
     }
 
     private static URI url(String jar) {
@@ -91,11 +170,11 @@ final class BundleVerbs implements Converter {
             throw new ShellException(ShellHelp.misused("update"));
         }
         var bundle = named(words.get(0));
+        requireOwnClasses(bundle);
         if (words.size() == 1) {
             bundle.update();
         } else {
-            requireOwnClasses(bundle);
-            bundle.update(url(words.get(1)).toURL().openStream());
+            bundle.update(open(url(words.get(1)), bundle.getSymbolicName()));
         }
         return "updated " + bundle.getSymbolicName() + " to " + bundle.getVersion();
     }
@@ -103,18 +182,14 @@ final class BundleVerbs implements Converter {
     /** Bundles on the launcher's class path would keep the old classes of a library, and plugins would get new ones. */
     private static void requireOwnClasses(Bundle bundle) {
         var wiring = bundle.adapt(BundleWiring.class);
-        if (wiring == null) {
-            return;
-        }
-        for (var wire : wiring.getProvidedWires(BundleRevision.PACKAGE_NAMESPACE)) {
-            var user = wire.getRequirerWiring();
-            if (user.getBundle().getBundleId() != bundle.getBundleId()
-                    && Objects.equals(user.getClassLoader(), wiring.getClassLoader())) {
-                throw new ShellException(user.getBundle().getSymbolicName() + " shares its class loader with "
-                        + bundle.getSymbolicName() + ", and would keep the old classes;"
-                        + " such an update needs a process that was started with --isolate-bundles");
-            }
-        }
+        users(bundle)
+                .filter(user -> Objects.equals(user.getClassLoader(), wiring.getClassLoader()))
+                .findFirst()
+                .ifPresent(user -> {
+                    throw new ShellException(user.getBundle().getSymbolicName() + " shares its class loader with "
+                            + bundle.getSymbolicName() + ", and would keep the old classes;"
+                            + " such an update needs a process that was started with --isolate-bundles");
+                });
     }
 
     private String refresh(List<String> words) {
@@ -151,9 +226,13 @@ final class BundleVerbs implements Converter {
     }
 
     private Bundle named(String word) {
-        return find(word)
+        var bundle = find(word)
                 .orElseThrow(() -> new ShellException(
                         "no single bundle has the number or the name \"" + word + "\"; 'lb -s' lists them"));
+        if (bundle.getBundleId() == 0) {
+            throw new ShellException("the bundle 0 is the framework itself; stop or restart the process instead");
+        }
+        return bundle;
     }
 
     private Optional<Bundle> find(String word) {

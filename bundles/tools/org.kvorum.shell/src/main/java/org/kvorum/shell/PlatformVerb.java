@@ -69,7 +69,9 @@ final class PlatformVerb {
         var mode = settings.get(Setting.DISCOVERY_MODE);
         boolean hasEngine = services(StorageEngine.class, null).stream()
                 .anyMatch(service -> engine.equals(service.getProperty(StorageEngine.NAME)));
-        var cause = hasEngine ? "for a quorum or its discovery, or it has failed: see the log" : "for its engine";
+        var cause = hasEngine
+                ? "for a quorum, its discovery or a stopped bundle; or it has failed: see the log"
+                : "for its engine";
         rows.add(
                 "member",
                 settings.get(Setting.NAME),
@@ -109,7 +111,11 @@ final class PlatformVerb {
             rows.add(kind, name, problems.isEmpty() ? state : FAILED, title(bundle) + problems);
         }
         if (found.stream().noneMatch(service -> chosen.equals(service.getProperty(property)))) {
-            rows.add(kind, chosen, "missing", "no active bundle brings it: add its jar to a plugin folder");
+            rows.add(
+                    kind,
+                    chosen,
+                    "missing",
+                    "no active bundle brings it: start one, or add its jar to a plugin folder");
         }
     }
 
@@ -133,7 +139,9 @@ final class PlatformVerb {
     private void plugin(Path jar, String problem) {
         var name = String.valueOf(jar.getFileName());
         var bundle = context.getBundle(jar.toUri().toString());
-        if (bundle == null || (bundle.getState() != Bundle.ACTIVE && !problem.isEmpty())) {
+        if (bundle == null && problem.isEmpty()) {
+            rows.add("plugin", name, "uninstalled", "a new copy of the jar installs it again");
+        } else if (bundle == null || (bundle.getState() != Bundle.ACTIVE && !problem.isEmpty())) {
             rows.add("plugin", name, FAILED, problem);
         } else if (bundle.getState() != Bundle.ACTIVE) {
             rows.add("plugin", name, "stopped", "'start " + bundle.getBundleId() + "' starts it");

@@ -70,7 +70,9 @@ final class ShellHelp {
 
             Shell
               help [COMMAND|TOPIC]              Explain a command, or list those of a topic
-              grep PATTERN                      Filter a pipe (also: cat, echo, head, sleep, sort, tail, wc)
+              grep [-i] [-v] [-c] TEXT          Filter a pipe; -i in any case, -v without the text, -c counts
+              cat FILE                          Print a file of the member's machine
+              echo WORD...                      Print words
               exit                              End the session; at the terminal, this stops the member
             """;
 

@@ -1,57 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.apache.felix.gogo.jline.Posix;
-import org.apache.felix.service.command.CommandSession;
+import java.util.regex.Pattern;
 import org.apache.felix.service.command.Function;
-import org.jline.terminal.impl.DumbTerminal;
+import org.apache.felix.service.command.Process;
 
 /**
- * Gogo's tools for pipes, such as {@code grep}. Their bundle is used as a library: starting it would open a shell of
- * its own at the terminal.
+ * The tools for pipes. Those of Gogo change the bytes that pass, so that a pipe into {@code put} would store others.
  */
 final class TextTools {
-    private static final List<String> NAMES = List.of("cat", "echo", "grep", "head", "sleep", "sort", "tail", "wc");
-
     private TextTools() {}
 
+    private interface Tool {
+        void run(List<String> words, PrintStream out) throws IOException;
+    }
+
     static void addTo(ShellSession session) {
-        for (var name : NAMES) {
-            // with a scope, because the variable "echo" makes Gogo print each line
-            session.put("*:" + name, (Function) (gogo, arguments) -> {
-                var words = Stream.concat(Stream.of(name), arguments.stream().map(String::valueOf));
-                try {
-                    Library.run(gogo, words.toArray(String[]::new));
-                } catch (NoClassDefFoundError e) {
-                    throw new ShellException(name + " needs the bundles org.apache.felix.gogo.jline and org.jline");
+        add(
+                session,
+                "echo",
+                (words, out) -> out.write((String.join(" ", words) + "\n").getBytes(StandardCharsets.UTF_8)));
+        add(session, "cat", TextTools::cat);
+        add(session, "grep", TextTools::grep);
+    }
+
+    /** With Kvorum's scope, a command gets its words as they were typed. */
+    private static void add(ShellSession session, String name, Tool tool) {
+        session.put(ShellHelp.scoped(name), (Function) (gogo, arguments) -> {
+            var words = new ArrayList<>(arguments.stream().map(String::valueOf).toList());
+            if (words.equals(List.of("--help"))) {
+                return ShellHelp.of(name);
+            }
+            var out = Process.Utils.current().out();
+            tool.run(words, out);
+            out.flush();
+            return null;
+        });
+    }
+
+    private static void cat(List<String> words, PrintStream out) throws IOException {
+        if (words.size() != 1) {
+            throw new ShellException(ShellHelp.misused("cat"));
+        }
+        Files.copy(Path.of(words.get(0)), out);
+    }
+
+    private static void grep(List<String> words, PrintStream out) throws IOException {
+        int flags = words.remove("-i") ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0;
+        boolean inverted = words.remove("-v");
+        boolean counts = words.remove("-c");
+        var process = Process.Utils.current();
+        if (words.size() != 1 || process.isTty(0)) {
+            throw new ShellException(ShellHelp.misused("grep"));
+        }
+        var pattern = Pattern.compile(Pattern.quote(words.get(0)), flags);
+        var in = new BufferedInputStream(process.in());
+        long count = 0;
+        for (var line = readLine(in); line.size() > 0; line = readLine(in)) {
+            if (pattern.matcher(line.toString(StandardCharsets.UTF_8)).find() != inverted) {
+                count++;
+                if (!counts) {
+                    line.writeTo(out);
+                    out.flush();
                 }
-                return null;
-            });
+            }
+        }
+        if (counts) {
+            out.println(count);
         }
     }
 
-    /** A class of its own, because its imports are optional. */
-    private static final class Library {
-        private static final String TERMINAL = ".terminal";
-
-        static void run(CommandSession session, String[] words) {
-            if (session.get(TERMINAL) == null) {
-                try {
-                    // for such a terminal, the tools write no colours
-                    session.put(
-                            TERMINAL, new DumbTerminal(InputStream.nullInputStream(), OutputStream.nullOutputStream()));
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
+    /** Returns the next line with its end; nothing at the end of the input. */
+    private static ByteArrayOutputStream readLine(InputStream in) throws IOException {
+        var line = new ByteArrayOutputStream();
+        for (int next = in.read(); next >= 0; next = in.read()) {
+            line.write(next);
+            if (next == '\n') {
+                break;
             }
-            // only tools that start other commands need a processor
-            new Posix(null)._main(session, words);
         }
+        return line;
     }
 }

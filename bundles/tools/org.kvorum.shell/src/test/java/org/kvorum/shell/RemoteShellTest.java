@@ -58,7 +58,7 @@ final class RemoteShellTest {
     void correctTokenOpensASession() throws Exception {
         var token = Files.readString(file()).strip();
 
-        assertThat(talk(token + "\na = 5\necho $a\nnosuch\nexit\n"))
+        assertThat(talk(token + "\necho 5\nnosuch\nexit\n"))
                 .startsWith("token: kvorum> ")
                 .contains("5\n", "Error: unknown command \"nosuch\"")
                 .endsWith("kvorum> ");

@@ -117,6 +117,11 @@ class PlatformTest {
         assertThat(shell.run("put k")).startsWith("Error: VALUE is missing");
         assertThat(shell.run("get k")).isEmpty();
         assertThat(shell.run("echo piped | put k ; get k")).isEqualTo("OK\nk\npiped\n\n");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":"))
+                .startsWith("Error: a blank must follow");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep -c {\"x\":$1}")).isEqualTo("OK\n1\n");
+        var file = Files.write(directory.resolve("bytes"), new byte[] {'\r', '\n', -1, 0});
+        assertThat(shell.run("cat " + file + " | put k ; get k -w json")).contains("\"DQr/AA==\"");
     }
 
     /** As Karaf does it: a session of Gogo that Kvorum has not prepared. */
@@ -154,6 +159,13 @@ class PlatformTest {
                 "stop",
                 "headers 999",
                 "update 1 /no/file",
+                "update 0",
+                "update org.kvorum.lock " + Distribution.bundle("org.kvorum.watch"),
+                "update org.kvorum.lock " + Files.writeString(directory.resolve("junk"), "junk"),
+                "stop org.apache.felix.scr",
+                "uninstall org.kvorum.raft",
+                "cat /no/file",
+                "grep",
                 "config get nosuch",
                 "get k > /no/file",
                 "member nosuch | grep x",
