@@ -117,9 +117,9 @@ class PlatformTest {
         assertThat(shell.run("put k")).startsWith("Error: VALUE is missing");
         assertThat(shell.run("get k")).isEmpty();
         assertThat(shell.run("echo piped | put k ; get k")).isEqualTo("OK\nk\npiped\n\n");
-        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":"))
-                .startsWith("Error: a blank must follow");
-        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep -c {\"x\":$1}")).isEqualTo("OK\n1\n");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":")).startsWith("Error: a blank must follow");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep -c {\"x\":$1}"))
+                .isEqualTo("OK\n1\n");
         var file = Files.write(directory.resolve("bytes"), new byte[] {'\r', '\n', -1, 0});
         assertThat(shell.run("cat " + file + " | put k ; get k -w json")).contains("\"DQr/AA==\"");
     }

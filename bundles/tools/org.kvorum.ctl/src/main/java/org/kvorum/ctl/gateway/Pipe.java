@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.ctl.gateway;
 
-import org.kvorum.sockets.Defects;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.kvorum.sockets.Defects;
 
 /**
  * Forwards the bytes that one side sends to the other side, and reads no faster than that side can take them. Both
