@@ -17,7 +17,15 @@
   <properties>
     <!-- These tests wait for real processes, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <test.parallel>true</test.parallel>
+    <!-- Without the last line, JUnit starts another test whenever one waits, until the machine is overloaded. -->
+    <test.settings>
+      junit.jupiter.execution.timeout.default = 10 m
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
+    </test.settings>
   </properties>
 
   <dependencies>

@@ -12,7 +12,7 @@ logs=$PWD/logs
 programs=$KVORUM_ROOT/distro/target/kvorum/bin
 export PATH=$PWD/bin:$programs:$KVORUM_ETCD:$PATH KVORUM_JAVA_OPTS=-XX:TieredStopAtLevel=1
 # for a busy machine
-export ETCD_ELECTION_TIMEOUT=3000 ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
+export ETCD_ELECTION_TIMEOUT=3000 ETCD_BCRYPT_COST=4 ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
 
 # server NAME PROGRAM: creates a command that writes its arguments and its output to a log
 server() {
@@ -91,8 +91,8 @@ step() {
     settle
     until eval "$1" >"$output" 2>&1 </dev/null; do
         cat "$output"
-        # The pages say that these errors pass.
-        grep -Eq 'unhealthy cluster|in sync with leader|leader changed|no leader|timed out' "$output" &&
+        # These errors pass: the pages say so, or the machine is busy.
+        grep -Eq 'unhealthy cluster|in sync with leader|leader changed|no leader|timed out|deadline exceeded' "$output" &&
             [ $((attempts += 1)) -lt 60 ] || fail
         sleep 1
     done

@@ -171,7 +171,7 @@ class PlatformTest {
                 "member nosuch | grep x",
                 "nosuch | grep x",
                 "storage switch memory now",
-                "echo (",
+                "lb (",
                 "help nosuch")) {
             assertThat(shell.run(line)).as(line).startsWith("Error: ").doesNotContain("Exception", "coerce", "java.");
         }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KV;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
+import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -183,7 +185,7 @@ class SurroundingsTest {
                 .build()) {
             var kv = grpc.getKVClient();
             var reads = List.of(
-                    kv.get(prefix, GetOption.builder().isPrefix(true).build()).thenApply(GetResponse::getCount),
+                    countAll(kv, prefix),
                     requestAll("range", "").thenApply(SurroundingsTest::values),
                     requestAll("range", ",\"sort_target\":\"VALUE\",\"sort_order\":\"DESCEND\"")
                             .thenApply(SurroundingsTest::values));
@@ -202,13 +204,26 @@ class SurroundingsTest {
     }
 
     /** Sends a request for all large keys to the JSON gateway. */
+    /** On a busy machine, a read waits so long for the other large ones that it is refused. Then it is repeated. */
+    private static CompletableFuture<Long> countAll(KV kv, ByteSequence prefix) {
+        return kv.get(prefix, GetOption.builder().isPrefix(true).build())
+                .thenApply(GetResponse::getCount)
+                .exceptionallyCompose(
+                        failure -> Status.fromThrowable(failure).getCode() == Status.Code.RESOURCE_EXHAUSTED
+                                ? countAll(kv, prefix)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Like {@link #countAll}, by the gateway. */
     private CompletableFuture<InputStream> requestAll(String method, String options) {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports[0] + "/v3/kv/" + method))
                 .POST(HttpRequest.BodyPublishers.ofString(
                         "{\"key\":\"bGFyZ2U=\",\"range_end\":\"bGFyZ2Y=\"" + options + "}"))
                 .build();
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
-                .thenApply(HttpResponse::body);
+                .thenCompose(response -> response.statusCode() == 429
+                        ? requestAll(method, options)
+                        : CompletableFuture.completedFuture(response.body()));
     }
 
     /** Counts the values in a response. */

@@ -38,6 +38,8 @@ final class OptionalImports {
                     "io.netty.channel.epoll", "NIO serves where the native transport is missing",
                     "io.netty.internal.tcnative", "the JDK's TLS serves without it",
                     "javax.naming", "only the host names in certificates need it"),
+            "org.kvorum.shell",
+            Map.of("org.jline", "only Kvorum's own shell at a terminal needs it, not the commands in Karaf"),
             "org.kvorum.metrics",
             Map.of("com.sun.management", "Karaf delegates it to the JDK and does not export it"),
             "org.kvorum.xodus",
