@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the defects of the code that serves a connection, such as a bug or a library of the wrong version. What the
- * network or the other side has caused stays quiet, so that no client can fill the log.
+ * Logs the defects of the code that serves a connection, such as a bug or a library of the wrong version. Failures of
+ * the network or of the other side are not logged, so that no client can fill the log.
  */
 public final class Defects {
     private Defects() {}

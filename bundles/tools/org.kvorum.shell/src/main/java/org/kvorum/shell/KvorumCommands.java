@@ -67,7 +67,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=watch"
         })
 public final class KvorumCommands {
-    /** What the full names of the commands begin with. */
+    /** The prefix of the full names of the commands. */
     static final String SCOPE = "kvorum:";
 
     /** The session variable with {@link Passwords}. */

@@ -52,7 +52,7 @@ final class ShellSession implements AutoCloseable {
 
     private CommandSession create() {
         return processor.createSession(in, out, new PrintStream(out, true, StandardCharsets.UTF_8) {
-            /** Gogo prints the failure of a command in the middle of a pipe, and so do its tools. */
+            /** Gogo prints the failure of a command in the middle of a pipe. */
             @Override
             public void write(byte[] bytes, int offset, int length) {
                 if (interrupted) {

@@ -34,7 +34,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.ShellClient;
 import org.kvorum.tls.TestCertificates;
 
-/** What the launcher adds to a member, with one class loader for the built-in bundles and with one for each. */
+/** Tests the launcher and its platform, with one class loader for the built-in bundles and with one for each. */
 class LauncherModesTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
