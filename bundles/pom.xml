@@ -21,6 +21,7 @@
     <module>base/org.kvorum.sockets</module>
     <module>base/org.kvorum.tls</module>
     <module>core/org.kvorum.raft</module>
+    <module>core/org.kvorum.frames</module>
     <module>wraps/org.kvorum.grpc</module>
     <module>wraps/org.kvorum.xodus</module>
     <module>wraps/org.kvorum.jetcd</module>

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  */
 record Layers(Map<String, String> layers) {
     /** From top to bottom. */
-    static final List<String> ORDER = List.of("testing", "tools", "edge", "member", "parts", "ports", "core", "base");
+    static final List<String> ORDER =
+            List.of("testing", "tools", "edge", "member", "parts", "wire", "ports", "core", "base");
 
     /**
      * An additional layer for libraries that are not bundles themselves. Each one may be used only by the bundles that

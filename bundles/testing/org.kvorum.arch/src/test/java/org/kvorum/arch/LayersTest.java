@@ -25,7 +25,7 @@ final class LayersTest {
     private static final Set<String> PLAIN = Set.of("java.", "org.kvorum.", "org.jspecify.", "org.osgi.annotation.");
 
     private static final Set<String> ON_PLAIN_JAVA =
-            Set.of("org.kvorum.bytes", "org.kvorum.text", "org.kvorum.raft", "org.kvorum.command", "org.kvorum.api");
+            Set.of("org.kvorum.bytes", "org.kvorum.text", "org.kvorum.frames", "org.kvorum.raft", "org.kvorum.command", "org.kvorum.api");
 
     /** A deterministic state machine must not use clocks, threads, files or sockets. */
     private static final Set<String> IMPURE =

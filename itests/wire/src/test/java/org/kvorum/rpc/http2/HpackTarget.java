@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.Http2Error;
+import org.kvorum.frames.FrameInput;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -24,8 +26,7 @@ public final class HpackTarget implements FuzzTarget {
         var control = new DefaultHttp2HeadersDecoder(false, false, 1 << 24);
         while (in.hasMore()) {
             var block = in.take(in.u8());
-            var frame = new FrameInput(block.length);
-            frame.add(Unpooled.wrappedBuffer(block));
+            var frame = new FrameInput(block);
             RequestHead head;
             try {
                 head = reader.read(frame, block.length);

@@ -1,105 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import org.kvorum.frames.HeaderDecoder;
+import org.kvorum.frames.Http2Error;
+import org.kvorum.frames.FrameInput;
+import java.util.Arrays;
 
 /**
- * Decodes the headers of requests (HPACK, RFC 7541). One object for each connection, because the headers of a request
- * can refer to those of earlier ones.
+ * Decodes the heads of the requests of one connection.
  *
- * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the table
- * changes, so their results are kept.
+ * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the table of
+ * HPACK changes, so their results are cached.
  */
 final class HeaderReader {
-    /** The size of the table, which clients may reduce. */
-    private static final int TABLE_BYTES_MAX = 4096;
+    private static final int CACHED_BYTES_MAX = 64;
+    private static final int CACHED_MAX = 4;
 
-    /** There cannot be more fields in the table, because each counts for at least 32 bytes. */
-    private static final int TABLE_FIELDS_MAX = TABLE_BYTES_MAX / 32;
+    private final HeaderDecoder decoder;
+    private final byte[][] blocks = new byte[CACHED_MAX][];
+    private final RequestHead[] heads = new RequestHead[CACHED_MAX];
+    private int cached;
 
-    /**
-     * One byte can name a field of 4 KiB, again and again. A request may name the whole table twice; beyond that, each
-     * of its bytes may stand for this many, which is twice the largest static field.
-     */
-    private static final int EXPANSION_MAX = 128;
-
-    private static final int KEPT_BYTES_MAX = 64;
-    private static final int KEPT = 4;
-
-    private static final HeaderField[] STATIC = table(
-            ":authority, :method GET, :method POST, :path /, :path /index.html, :scheme http, :scheme https, :status 200, :status 204,"
-                    + " :status 206, :status 304, :status 400, :status 404, :status 500, accept-charset,"
-                    + " accept-encoding gzip+deflate, accept-language, accept-ranges, accept, access-control-allow-origin, age,"
-                    + " allow, authorization, cache-control, content-disposition, content-encoding, content-language,"
-                    + " content-length, content-location, content-range, content-type, cookie, date, etag, expect, expires, from,"
-                    + " host, if-match, if-modified-since, if-none-match, if-range, if-unmodified-since, last-modified, link,"
-                    + " location, max-forwards, proxy-authenticate, proxy-authorization, range, referer, refresh, retry-after,"
-                    + " server, set-cookie, strict-transport-security, transfer-encoding, user-agent, vary, via, www-authenticate");
-
-    private final int headBytesMax;
-    private final @Nullable HeaderField[] table = new @Nullable HeaderField[TABLE_FIELDS_MAX];
-    private final byte[][] keptBlocks = new byte[KEPT][];
-    private final @Nullable RequestHead[] keptHeads = new @Nullable RequestHead[KEPT];
-    private int kept;
-    private int newest;
-    private int count;
-    private int tableBytes;
-    private int tableBytesMax = TABLE_BYTES_MAX;
-    private int changes;
-
-    /** Creates a reader with an empty table, which refuses requests whose headers are larger. */
+    /** Creates a reader that refuses requests whose headers are larger. */
     HeaderReader(int headBytesMax) {
-        this.headBytesMax = headBytesMax;
-    }
-
-    private static HeaderField[] table(String text) {
-        var fields = new ArrayList<HeaderField>();
-        for (var entry : text.split(", ", -1)) {
-            int space = entry.indexOf(' ');
-            fields.add(
-                    space < 0
-                            ? new HeaderField(entry, "")
-                            : new HeaderField(
-                                    entry.substring(0, space),
-                                    entry.substring(space + 1).replace("+", ", ")));
-        }
-        return fields.toArray(HeaderField[]::new);
+        decoder = new HeaderDecoder(headBytesMax);
     }
 
     /**
-     * Decodes the next {@code length} bytes of the buffer.
+     * Decodes the next {@code length} bytes of the input.
      *
-     * @throws Http2Error if they are invalid; the table is unusable then
+     * @throws Http2Error if they are invalid; the reader is unusable then
      */
     RequestHead read(FrameInput in, int length) throws Http2Error {
-        for (int i = 0; i < kept; i++) {
-            if (equal(in, length, keptBlocks[i])) {
-                in.position(in.position() + length);
-                return known(i);
+        int start = in.position();
+        for (int i = 0; i < cached; i++) {
+            if (equal(in, length, blocks[i])) {
+                in.position(start + length);
+                return heads[i];
             }
         }
-        byte[] block = null;
-        if (length <= KEPT_BYTES_MAX) {
-            block = new byte[length];
-            in.read(block, 0, length);
-            in.position(in.position() - length);
-        }
-        int before = changes;
-        var head = new RequestHead(readFields(in, length));
-        if (block != null && changes == before && kept < KEPT) {
-            keptBlocks[kept] = block;
-            keptHeads[kept++] = head;
-        }
-        return head;
-    }
-
-    private RequestHead known(int index) {
-        var head = keptHeads[index];
-        if (head == null) {
-            throw new IllegalStateException("each block has its headers");
+        int before = decoder.changes();
+        var head = new RequestHead(decoder.read(in, length));
+        if (decoder.changes() != before) {
+            cached = 0;
+        } else if (length <= CACHED_BYTES_MAX && cached < CACHED_MAX) {
+            blocks[cached] = Arrays.copyOfRange(in.array(), start, start + length);
+            heads[cached++] = head;
         }
         return head;
     }
@@ -115,133 +61,5 @@ final class HeaderReader {
             }
         }
         return true;
-    }
-
-    private List<HeaderField> readFields(FrameInput in, int length) throws Http2Error {
-        int end = in.position() + length;
-        long bytesMax = Math.min(headBytesMax, 2 * TABLE_BYTES_MAX + (long) EXPANSION_MAX * length);
-        var fields = new ArrayList<HeaderField>();
-        int bytes = 0;
-        while (in.position() < end) {
-            int first = in.u8();
-            HeaderField field;
-            if ((first & 0x80) != 0) {
-                field = field(integer(in, end, first, 7));
-            } else if ((first & 0x40) != 0) {
-                field = literal(in, end, integer(in, end, first, 6));
-                add(field);
-            } else if ((first & 0x20) != 0) {
-                if (bytes > 0) {
-                    throw new Http2Error(Http2Error.COMPRESSION, "the table for headers is resized after a field");
-                }
-                resize(integer(in, end, first, 5));
-                continue;
-            } else {
-                field = literal(in, end, integer(in, end, first, 4));
-            }
-            fields.add(field);
-            bytes += field.bytes();
-            if (bytes > bytesMax) {
-                throw new Http2Error(
-                        Http2Error.ENHANCE_YOUR_CALM, "the headers are larger than " + bytesMax + " bytes");
-            }
-        }
-        return fields;
-    }
-
-    private HeaderField literal(FrameInput in, int end, int nameIndex) throws Http2Error {
-        var name = nameIndex == 0 ? string(in, end) : field(nameIndex).name();
-        return new HeaderField(name, string(in, end));
-    }
-
-    private HeaderField field(int index) throws Http2Error {
-        int dynamic = index - STATIC.length - 1;
-        var field = index == 0 || dynamic >= count
-                ? null
-                : dynamic < 0 ? STATIC[index - 1] : table[(newest - dynamic + TABLE_FIELDS_MAX) % TABLE_FIELDS_MAX];
-        if (field == null) {
-            throw new Http2Error(Http2Error.COMPRESSION, "there is no header field " + index);
-        }
-        return field;
-    }
-
-    private void add(HeaderField field) {
-        changed();
-        int bytes = field.bytes();
-        evict(tableBytesMax - bytes);
-        if (bytes <= tableBytesMax) {
-            newest = (newest + 1) % TABLE_FIELDS_MAX;
-            table[newest] = field;
-            count++;
-            tableBytes += bytes;
-        }
-    }
-
-    private void resize(int bytesMax) throws Http2Error {
-        if (bytesMax > TABLE_BYTES_MAX) {
-            throw new Http2Error(
-                    Http2Error.COMPRESSION, "the table for headers is smaller than " + bytesMax + " bytes");
-        }
-        changed();
-        tableBytesMax = bytesMax;
-        evict(bytesMax);
-    }
-
-    /** Removes the oldest fields until the others fit. */
-    private void evict(int bytesMax) {
-        while (count > 0 && tableBytes > bytesMax) {
-            int oldest = (newest - count + 1 + TABLE_FIELDS_MAX) % TABLE_FIELDS_MAX;
-            var field = table[oldest];
-            tableBytes -= field == null ? 0 : field.bytes();
-            table[oldest] = null;
-            count--;
-        }
-    }
-
-    private void changed() {
-        changes++;
-        kept = 0;
-    }
-
-    /** Reads a number that begins in the lowest {@code bits} of the first byte. */
-    private static int integer(FrameInput in, int end, int first, int bits) throws Http2Error {
-        int max = (1 << bits) - 1;
-        int value = first & max;
-        if (value < max) {
-            return value;
-        }
-        for (int shift = 0; shift <= 21; shift += 7) {
-            int next = octet(in, end);
-            value += (next & 0x7f) << shift;
-            if (next < 0x80) {
-                return value;
-            }
-        }
-        throw new Http2Error(Http2Error.COMPRESSION, "a header has an invalid length");
-    }
-
-    private static int octet(FrameInput in, int end) throws Http2Error {
-        if (in.position() >= end) {
-            throw new Http2Error(Http2Error.COMPRESSION, "the headers end too early");
-        }
-        return in.u8();
-    }
-
-    private static String string(FrameInput in, int end) throws Http2Error {
-        int first = octet(in, end);
-        int length = integer(in, end, first, 7);
-        if (length > end - in.position()) {
-            throw new Http2Error(Http2Error.COMPRESSION, "the headers end too early");
-        }
-        boolean compressed = (first & 0x80) != 0;
-        // The shortest code has five bits.
-        var bytes = new byte[compressed ? (int) (length * 8L / 5) : length];
-        int count = length;
-        if (compressed) {
-            count = Huffman.decode(in, length, bytes);
-        } else {
-            in.read(bytes, 0, length);
-        }
-        return new String(bytes, 0, count, StandardCharsets.US_ASCII);
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.Hpack;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
 import java.nio.charset.StandardCharsets;
 import org.kvorum.api.kv.StatusCode;
 
@@ -54,7 +57,7 @@ final class HeaderWriter {
         int start = begin(out);
         type(out);
         if (gzip) {
-            literal(out, ENCODING, GZIP);
+            Hpack.literal(out, ENCODING, GZIP);
         }
         out.endFrame(start, Frames.HEADERS, Frames.END_HEADERS, stream);
     }
@@ -70,18 +73,18 @@ final class HeaderWriter {
             type(out);
         }
         if (code != StatusCode.OK || !tableUsable) {
-            literal(out, STATUS, ascii(Integer.toString(code.number())));
+            Hpack.literal(out, STATUS, ascii(Integer.toString(code.number())));
         } else if (okIndex == 0) {
             out.u8(0x40);
-            string(out, STATUS);
-            string(out, ZERO);
+            Hpack.string(out, STATUS);
+            Hpack.string(out, ZERO);
             okIndex = FIRST_DYNAMIC;
             typeIndex += typeIndex == 0 ? 0 : 1;
         } else {
             out.u8(0x80 | okIndex);
         }
         if (!text.isEmpty()) {
-            literal(out, MESSAGE, encode(text));
+            Hpack.literal(out, MESSAGE, encode(text));
         }
         out.endFrame(start, Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, stream);
     }
@@ -95,8 +98,8 @@ final class HeaderWriter {
         int start = begin(out);
         // the name of field 8
         out.u8(0x08);
-        string(out, ascii(Integer.toString(head.status())));
-        head.headers().forEach((name, value) -> literal(out, ascii(name), value.getBytes(StandardCharsets.UTF_8)));
+        Hpack.string(out, ascii(Integer.toString(head.status())));
+        head.headers().forEach((name, value) -> Hpack.literal(out, name, value));
         // A response may repeat long parts of its request, so its head may need several frames.
         var block = out.removeFrame(start);
         for (int at = 0; at < block.length; at += Frames.DEFAULT_FRAME_BYTES_MAX) {
@@ -114,12 +117,12 @@ final class HeaderWriter {
             out.u8(0x80 | typeIndex);
         } else if (tableUsable) {
             out.u8(0x40 | CONTENT_TYPE);
-            string(out, GRPC);
+            Hpack.string(out, GRPC);
             typeIndex = FIRST_DYNAMIC;
             okIndex += okIndex == 0 ? 0 : 1;
         } else {
-            integer(out, 0, 4, CONTENT_TYPE);
-            string(out, GRPC);
+            Hpack.integer(out, 0, 4, CONTENT_TYPE);
+            Hpack.string(out, GRPC);
         }
     }
 
@@ -130,32 +133,6 @@ final class HeaderWriter {
             out.u8(NO_TABLE);
         }
         return start;
-    }
-
-    private static void literal(FrameOutput out, byte[] name, byte[] value) {
-        out.u8(0);
-        string(out, name);
-        string(out, value);
-    }
-
-    private static void string(FrameOutput out, byte[] bytes) {
-        integer(out, 0, 7, bytes.length);
-        out.bytes(bytes, 0, bytes.length);
-    }
-
-    private static void integer(FrameOutput out, int pattern, int bits, int value) {
-        int max = (1 << bits) - 1;
-        if (value < max) {
-            out.u8(pattern | value);
-            return;
-        }
-        out.u8(pattern | max);
-        int rest = value - max;
-        while (rest >= 0x80) {
-            out.u8((rest & 0x7f) | 0x80);
-            rest >>>= 7;
-        }
-        out.u8(rest);
     }
 
     /**

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.Http2Error;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.Frames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -292,7 +295,9 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         reading = true;
         try {
             var in = rest == null ? buffers.input : rest;
-            in.add(received);
+            int length = received.readableBytes();
+            int index = in.extend(length);
+            received.readBytes(in.array(), index, length);
             read(in);
             keepRest(in);
             countParts();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.FrameOutput;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.HeaderField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import org.kvorum.frames.Http2Error;
+import org.kvorum.frames.FrameInput;
+import io.netty.buffer.ByteBufUtil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,8 +52,7 @@ final class HeaderReaderTest {
             }
             var block = Unpooled.buffer();
             encoder.encodeHeaders(1, headers, block);
-            var in = new FrameInput(0);
-            in.add(block);
+            var in = new FrameInput(ByteBufUtil.getBytes(block));
 
             var head = reader.read(in, in.remaining());
 
@@ -108,13 +110,12 @@ final class HeaderReaderTest {
     /** One byte stands for a field of 4,000 bytes, so a small block can describe a lot of memory. */
     @Test
     void refusesHeadersThatExpandTooMuch() throws Exception {
-        var field = new FrameInput(0);
         var first = Unpooled.buffer()
                 .writeByte(0x41)
                 .writeByte(0x7f)
                 .writeByte(0xa1)
                 .writeByte(0x1e);
-        field.add(first.writeZero(4_000));
+        var field = new FrameInput(ByteBufUtil.getBytes(first.writeZero(4_000)));
         reader.read(field, field.remaining());
 
         assertThatThrownBy(() -> read("bebebe"))
@@ -123,8 +124,7 @@ final class HeaderReaderTest {
     }
 
     private RequestHead read(String hex) throws Http2Error {
-        var in = new FrameInput(0);
-        in.add(Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex)));
+        var in = new FrameInput(HexFormat.of().parseHex(hex));
         return reader.read(in, in.remaining());
     }
 }

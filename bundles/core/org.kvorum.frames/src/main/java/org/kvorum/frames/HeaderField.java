@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.http2;
+package org.kvorum.frames;
 
-/** A header with its lower-case name. */
-record HeaderField(String name, String value) {
+/**
+ * A header or a trailer.
+ *
+ * @param name the name, in lower case
+ * @param value the value
+ */
+public record HeaderField(String name, String value) {
     private static final int OVERHEAD_BYTES = 32;
 
     /** Returns the size as it counts for the limits of HTTP/2. */
-    int bytes() {
+    public int bytes() {
         return name.length() + value.length() + OVERHEAD_BYTES;
     }
 }

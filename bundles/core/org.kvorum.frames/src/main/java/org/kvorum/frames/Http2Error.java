@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.http2;
+package org.kvorum.frames;
 
-/** An error of the client after which its connection cannot be used any more. */
-final class Http2Error extends Exception {
+/** An error of the peer after which the connection cannot be used any more. */
+public final class Http2Error extends Exception {
     /** Error codes of RFC 9113, section 7. */
-    static final int NONE = 0x0,
+    public static final int NONE = 0x0,
             PROTOCOL = 0x1,
             INTERNAL = 0x2,
             FLOW_CONTROL = 0x3,
@@ -17,14 +17,17 @@ final class Http2Error extends Exception {
 
     private static final long serialVersionUID = 1;
 
+    /** One of the constants. */
     private final int code;
 
-    Http2Error(int code, String reason) {
+    /** Creates an error with one of the codes, and without a stack trace. */
+    public Http2Error(int code, String reason) {
         super(reason, null, false, false);
         this.code = code;
     }
 
-    int code() {
+    /** Returns the code for the GOAWAY frame. */
+    public int code() {
         return code;
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.http2;
+package org.kvorum.frames;
 
 /**
  * Decodes strings that are compressed with the Huffman code of HPACK (RFC 7541, appendix B).

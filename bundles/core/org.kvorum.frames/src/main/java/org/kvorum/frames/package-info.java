@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The frames of HTTP/2 and HPACK, without sockets. Called by the network server and by the client. No object is
+ * thread-safe: each belongs to one connection or one event loop.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.frames;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
