@@ -223,6 +223,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.proxy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.raft</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -104,6 +104,11 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.proxy</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <scope>runtime</scope>
@@ -341,6 +346,7 @@
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
+                <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs for gRPC -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>

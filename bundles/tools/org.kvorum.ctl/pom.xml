@@ -61,22 +61,6 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- ServiceLoader finds these parts of the proxy at run time -->
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.rpc</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.metrics</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.env.system</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.embed</artifactId>

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy;
+
+import java.security.Security;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The entry point of {@code kvorum gateway} and {@code kvorum grpc-proxy}. */
+@Command(
+        name = "kvorum",
+        subcommands = {Proxies.Gateway.class, Proxies.GrpcProxy.class})
+public final class Proxies {
+    private Proxies() {}
+
+    /** {@code kvorum gateway}. */
+    @Command(
+            name = "gateway",
+            description = "Forwards TCP connections of clients to the members of a cluster.",
+            subcommands = org.kvorum.proxy.gateway.StartCommand.class)
+    static final class Gateway {}
+
+    /** {@code kvorum grpc-proxy}. */
+    @Command(
+            name = "grpc-proxy",
+            description = "Forwards calls of clients to a cluster, and spares it work.",
+            subcommands = org.kvorum.proxy.grpc.StartCommand.class)
+    static final class GrpcProxy {}
+
+    /**
+     * Runs until the process is stopped.
+     *
+     * @param words the words after the program's name
+     */
+    public static void main(String[] words) {
+        // Go asks the name service for each connection; the JVM would remember answers for up to 30 seconds
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        // Netty would warn on a machine without a network card, and start the flight recorder
+        System.setProperty("io.netty.machineId", "00:00:00:00:00:00:00:00");
+        System.setProperty("io.netty.jfr.enabled", "false");
+        var program = new CommandLine(new Proxies()).setExecutionExceptionHandler((failure, command, parsed) -> {
+            LoggerFactory.getLogger(Proxies.class)
+                    .atError()
+                    .addKeyValue("error", failure.getMessage())
+                    .log("failed to start");
+            return 1;
+        });
+        System.exit(program.execute(withCommandFirst(words)));
+    }
+
+    /** Moves {@code start} before its flags. Like etcd, this program accepts both orders. */
+    static String[] withCommandFirst(String... words) {
+        var ordered = new ArrayList<>(List.of(words));
+        int start = ordered.indexOf("start");
+        if (start > 1) {
+            ordered.add(1, ordered.remove(start));
+        }
+        return ordered.toArray(String[]::new);
+    }
+}

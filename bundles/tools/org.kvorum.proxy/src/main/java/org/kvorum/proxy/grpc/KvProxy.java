@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy.grpc;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Command;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.PutRequest;
+import org.kvorum.command.Touch;
+import org.kvorum.command.TxnRequest;
+import org.kvorum.proto.etcdserverpb.CompactionRequest;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+
+/** Answers serializable reads from a cache, as far as possible. */
+final class KvProxy implements Calls {
+    private final Calls cluster;
+    private final RangeCache cache;
+
+    KvProxy(Calls cluster, Metrics metrics) {
+        this.cluster = cluster;
+        this.cache = new RangeCache(metrics);
+    }
+
+    @Override
+    public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
+        return switch (method.wire().getBareMethodName()) {
+            case "Range" -> range(identity, request);
+            case "Put" -> write(method, identity, request, PutRequest::decode);
+            case "DeleteRange" -> write(method, identity, request, DeleteRangeRequest::decode);
+            case "Txn" -> write(method, identity, request, TxnRequest::decode);
+            case "Compact" -> {
+                long revision = Method.decode(CompactionRequest.getDefaultInstance(), request)
+                        .getRevision();
+                var call = cluster.call(method, identity, request);
+                yield Calls.linked(call, call.whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        cache.compacted(revision);
+                    }
+                }));
+            }
+            default -> cluster.call(method, identity, request);
+        };
+    }
+
+    private CompletableFuture<Bytes> range(Identity identity, Bytes request) {
+        var range = Method.decode(RangeRequest.getDefaultInstance(), request);
+        var key = RangeCache.Key.of(identity, range);
+        if (range.getSerializable()) {
+            var known = cache.find(key);
+            if (known != null) {
+                return CompletableFuture.completedFuture(known);
+            }
+        }
+        long writes = cache.writes();
+        var call = cluster.call(Method.RANGE, identity, request);
+        // before the client gets the answer, because its next serializable read must not find an older one
+        return Calls.linked(call, call.thenApply(answer -> {
+            cache.add(key, answer, writes);
+            return answer;
+        }));
+    }
+
+    private CompletableFuture<Bytes> write(
+            Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder) {
+        // Also the keys that it reads: if a comparison fails, the client may have an old answer, and must not get it
+        // again.
+        var written = Method.touches(decoder, request).stream()
+                .filter(touch -> touch.lease() == 0)
+                .map(Touch::keys)
+                .toList();
+        // also after a failure: the write may have happened nevertheless
+        var call = cluster.call(method, identity, request);
+        return Calls.linked(call, call.whenComplete((answer, failure) -> written.forEach(cache::remove)));
+    }
+
+    /** Forwards a call that may change permissions, and forgets all answers. */
+    CompletableFuture<Bytes> changePermissions(Method method, Identity identity, Bytes request) {
+        var call = cluster.call(method, identity, request);
+        return Calls.linked(call, call.whenComplete((answer, failure) -> cache.clear()));
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy.grpc;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+
+/**
+ * The answers of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can be
+ * old. Thread-safe.
+ */
+final class RangeCache {
+    /** The same number as in etcd. */
+    private static final int ENTRIES_MAX = 2048;
+    /** Larger answers are not kept, so that the cache needs at most 64 MiB. */
+    private static final int ANSWER_BYTES_MAX = 32 * 1024;
+
+    /** Permissions can change without this proxy. */
+    private static final long AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Metrics.Counter hits;
+    private final Metrics.Counter misses;
+    private final Map<Key, Kept> answers = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Key, Kept> eldest) {
+            return size() > ENTRIES_MAX;
+        }
+    };
+    private long writes;
+
+    /** A request of a client; other clients may not have the permission to read the same keys. */
+    record Key(Identity identity, RangeRequest request, KeyRange keys) {
+        /** Creates the key of a request. Only serializable requests use the answer, but all of them provide it. */
+        static Key of(Identity identity, RangeRequest request) {
+            return new Key(
+                    identity,
+                    request.toBuilder().setSerializable(true).build(),
+                    new KeySpan(request.getKey(), request.getRangeEnd()).range());
+        }
+    }
+
+    private record Kept(Bytes answer, long sinceNanos) {}
+
+    RangeCache(Metrics metrics) {
+        this.hits = metrics.counter("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
+        this.misses = metrics.counter("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
+        metrics.gauge(
+                "etcd_grpc_proxy_cache_keys_total",
+                "Total number of keys/ranges cached",
+                java.util.List.of(),
+                this::size);
+    }
+
+    private synchronized int size() {
+        return answers.size();
+    }
+
+    /** Returns the answer of an equal request, {@code null} if there is none. */
+    synchronized @Nullable Bytes find(Key key) {
+        var kept = answers.get(key);
+        if (kept == null || System.nanoTime() - kept.sinceNanos() >= AGE_MAX_NANOS) {
+            misses.add(1);
+            return null;
+        }
+        hits.add(1);
+        return kept.answer();
+    }
+
+    /** Returns the number of writes so far. Pass it to {@link #add}. */
+    synchronized long writes() {
+        return writes;
+    }
+
+    /**
+     * Adds the answer to a request that was sent when there were this many writes. Ignores it if there were more since,
+     * because it may be older than those.
+     */
+    synchronized void add(Key key, Bytes answer, long writesBefore) {
+        if (writes == writesBefore && answer.length() <= ANSWER_BYTES_MAX) {
+            answers.put(key, new Kept(answer, System.nanoTime()));
+        }
+    }
+
+    /** Removes all answers with keys of the span, after they were written. */
+    synchronized void remove(KeyRange written) {
+        writes++;
+        answers.keySet().removeIf(key -> key.keys().overlaps(written));
+    }
+
+    /** Removes all answers, after permissions were changed. */
+    synchronized void clear() {
+        writes++;
+        answers.clear();
+    }
+
+    /** Removes the answers from revisions that were compacted. */
+    synchronized void compacted(long revision) {
+        answers.keySet()
+                .removeIf(
+                        key -> key.request().getRevision() > 0 && key.request().getRevision() < revision);
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+
+class KvProxyTest {
+    @Test
+    void keepsAnAnswerBeforeTheClientGetsIt() {
+        var calls = new AtomicInteger();
+        var answer = new CompletableFuture<Bytes>();
+        var proxy = new KvProxy(
+                (method, identity, request) -> {
+                    calls.incrementAndGet();
+                    return answer;
+                },
+                Metrics.none());
+        var read = RangeRequest.newBuilder().setKey(ProxyFixture.bytes("a"));
+        var next = proxy.call(Method.RANGE, Identity.PROXY, Method.encode(read.build()))
+                .thenCompose(first -> proxy.call(
+                        Method.RANGE,
+                        Identity.PROXY,
+                        Method.encode(read.setSerializable(true).build())));
+
+        answer.complete(Bytes.utf8("answer"));
+
+        assertThat(next).isCompletedWithValue(Bytes.utf8("answer"));
+        assertThat(calls).hasValue(1);
+    }
+}
