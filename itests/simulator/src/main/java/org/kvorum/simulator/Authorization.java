@@ -44,7 +44,7 @@ final class Authorization {
 
     /** Looks at the users and roles of a member. Must be called after each step. */
     void observe(Machine machine, Member member) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         var state = new State(machine.incarnation(), auth.revision(), auth.isEnabled());
         if (state.equals(seen.put(machine.name(), state))) {
             return;
@@ -66,7 +66,8 @@ final class Authorization {
      * is serializable, those of this member.
      */
     Sent send(Member member, Caller caller, Request request) {
-        return new Sent(caller, request, isSerializable(request) ? member.auth().revision() : newest);
+        return new Sent(
+                caller, request, isSerializable(request) ? member.users().auth().revision() : newest);
     }
 
     static boolean isSerializable(Request request) {

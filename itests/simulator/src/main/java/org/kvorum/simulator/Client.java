@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.RequestException;
@@ -123,7 +123,7 @@ final class Client {
             new Exchange(put(0)).begin(member.get());
         } else if (dice.chance(0.02)) {
             aside(member.get());
-        } else if (!member.get().alarms(0).isEmpty() && dice.chance(0.5)) {
+        } else if (!member.get().maintenance().alarms(0).isEmpty() && dice.chance(0.5)) {
             new Exchange(dice.chance(0.5) ? new Request.Delete(keys(), false) : compact()).begin(member.get());
         } else {
             new Exchange(request()).begin(member.get());
@@ -173,8 +173,7 @@ final class Client {
                 check(null);
                 return new Outcome.Done(response);
             }
-            var cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            var cause = Futures.unwrap(failure);
             if (cause instanceof RequestException refused) {
                 check(refused.error());
             }
@@ -239,7 +238,9 @@ final class Client {
         if (!scenario.get(Scenario.USERS) || goodbye || !isAboutKeys(request) || usesLease(request)) {
             return Caller.process();
         }
-        return member.auth().isEnabled() ? member.auth().identify("", Administrator.userOf(number)) : Caller.unknown();
+        return member.users().auth().isEnabled()
+                ? member.users().auth().identify("", Administrator.userOf(number))
+                : Caller.unknown();
     }
 
     private static boolean isAboutKeys(Request request) {
@@ -277,9 +278,9 @@ final class Client {
         switch (dice.below(4)) {
             case 0 -> home.defragment();
             case 1 -> {
-                var unused = member.leaseTimeToLive(lease(), dice.chance(0.5), Caller.process());
+                var unused = member.leases().leaseTimeToLive(lease(), dice.chance(0.5), Caller.process());
             }
-            case 2 -> member.leases().leases();
+            case 2 -> member.leases().lessor().leases();
             default -> member.status();
         }
         think();

@@ -89,7 +89,7 @@ final class Faults {
     private void makeRoom() {
         if (world.leader()
                 .flatMap(Machine::member)
-                .filter(leader -> !leader.alarms(0).isEmpty())
+                .filter(leader -> !leader.maintenance().alarms(0).isEmpty())
                 .isPresent()) {
             world.trace().count("alarms at the quota");
             world.machines().forEach(Machine::defragment);
@@ -351,8 +351,8 @@ final class Faults {
 
     private void transfer() {
         world.leader().flatMap(Machine::member).ifPresent(leader -> {
-            var members = leader.members();
-            var unused = leader.moveLeader(dice.oneOf(members).id(), Caller.process());
+            var members = leader.cluster().members();
+            var unused = leader.maintenance().moveLeader(dice.oneOf(members).id(), Caller.process());
         });
     }
 
@@ -370,8 +370,10 @@ final class Faults {
                 world.trace().add(() -> "alarm NOSPACE " + (action == ACTIVATE ? "on" : "off"));
                 // The alarm may belong to a member that was removed meanwhile.
                 var whose = action == ACTIVATE
-                        ? member.get().members().stream().map(MemberInfo::id).toList()
-                        : member.get().alarms(0).stream()
+                        ? member.get().cluster().members().stream()
+                                .map(MemberInfo::id)
+                                .toList()
+                        : member.get().maintenance().alarms(0).stream()
                                 .map(AlarmRequest::memberId)
                                 .toList();
                 for (long id : whose) {

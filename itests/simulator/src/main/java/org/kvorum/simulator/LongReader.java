@@ -47,9 +47,9 @@ final class LongReader {
     }
 
     void readBackup(Member member) {
-        long least = member.store().revision();
-        var unused = member.snapshot(Caller.process())
-                .thenAccept(image -> world.loop().execute(() -> {
+        long least = member.keys().store().revision();
+        var unused = member.maintenance().snapshot(Caller.process()).thenAccept(image -> world.loop()
+                .execute(() -> {
                     var content = ByteBuffer.allocate(Math.toIntExact(image.sizeBytes()));
                     later(() -> readPiece(image, content, least), image::close);
                 }));
@@ -88,8 +88,8 @@ final class LongReader {
     void readKeys(Member member) {
         var all = KeyRange.all();
         var request = new RangeRequest(all.key(), all.end(), 0, 0, 0, 0, true, false, false, 0, 0, 0, 0);
-        var unused = member.range(request, Caller.process())
-                .thenAccept(result -> world.loop().execute(() -> {
+        var unused = member.keys().range(request, Caller.process()).thenAccept(result -> world.loop()
+                .execute(() -> {
                     var rows = (RangeResult.Rows) result;
                     later(() -> readPiece(rows, rows.kvs().iterator(), new ArrayList<>()), () -> {});
                 }));

@@ -309,7 +309,7 @@ final class Machine {
 
     /** Starts a defragmentation, if the member serves clients. */
     void defragment() {
-        member().ifPresent(member -> defragmentations.add(member.defragment(Caller.process())));
+        member().ifPresent(member -> defragmentations.add(member.maintenance().defragment(Caller.process())));
     }
 
     boolean isDefragmenting() {
@@ -320,9 +320,10 @@ final class Machine {
     /** Starts to move the member's data to the other storage engine. */
     void switchEngine() {
         member().ifPresent(member -> {
-            var target = member.storage().engine().equals("memory") ? "bbolt" : "memory";
+            var target = member.maintenance().storage().engine().equals("memory") ? "bbolt" : "memory";
             trace.add(() -> name + " switches to the engine " + target);
-            var unused = member.switchEngine(target, Caller.process())
+            var unused = member.maintenance()
+                    .switchEngine(target, Caller.process())
                     .whenComplete((done, error) -> trace.add(() -> name
                             + (error == null
                                     ? " has switched to the engine " + target
@@ -397,7 +398,7 @@ final class Machine {
     long databaseBytes() {
         var content = environment.disk().contentOf(Database.FILE);
         boolean used = process()
-                .filter(member -> member.storage().engine().equals("bbolt"))
+                .filter(member -> member.maintenance().storage().engine().equals("bbolt"))
                 .isPresent();
         return content != null && used ? new Database(content).bytes() : 0;
     }

@@ -42,7 +42,7 @@ final class Reshaping {
     /** Starts any change, without waiting for its result. */
     void change() {
         world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
-            var members = leader.members();
+            var members = leader.cluster().members();
             var learner = members.stream().filter(MemberInfo::learner).findFirst();
             if (learner.isPresent() && dice.chance(0.6)) {
                 promote(leader, learner.get());
@@ -58,13 +58,15 @@ final class Reshaping {
     /** Starts the next change on the way down to one voter, or from there up to two. */
     void resize() {
         world.leader().ifPresent(machine -> machine.member().ifPresent(leader -> {
-            var learner = leader.members().stream().filter(MemberInfo::learner).findFirst();
+            var learner = leader.cluster().members().stream()
+                    .filter(MemberInfo::learner)
+                    .findFirst();
             if (learner.isPresent()) {
                 promote(leader, learner.get());
             } else if (voters(leader) == 1) {
                 add(leader, dice.chance(0.7));
             } else {
-                remove(leader, dice.oneOf(leader.members()));
+                remove(leader, dice.oneOf(leader.cluster().members()));
             }
             delayApplier(machine);
         }));
@@ -80,7 +82,8 @@ final class Reshaping {
     private void promote(Member leader, MemberInfo learner) {
         world.trace().add(() -> "promote " + nameOf(learner));
         boolean alone = voters(leader) == 1;
-        var unused = leader.promoteMember(learner.id(), Caller.process()).thenRun(() -> grown(alone));
+        var unused =
+                leader.cluster().promoteMember(learner.id(), Caller.process()).thenRun(() -> grown(alone));
     }
 
     private void grown(boolean wasAlone) {
@@ -90,15 +93,16 @@ final class Reshaping {
     private void remove(Member leader, MemberInfo gone) {
         world.trace().add(() -> "remove " + nameOf(gone));
         unwanted.add(nameOf(gone));
-        var unused = leader.removeMember(gone.id(), Caller.process())
-                .thenRun(() -> world.trace().count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
+        var unused = leader.cluster().removeMember(gone.id(), Caller.process()).thenRun(() -> world.trace()
+                .count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
     }
 
     void add(Member leader, boolean asLearner) {
         int number = ++lastNumber;
         boolean alone = voters(leader) == 1;
         world.trace().add(() -> "add m" + number + (asLearner ? " as a learner" : ""));
-        var unused = leader.addMember(List.of(World.peerUrl(number)), asLearner, Caller.process())
+        var unused = leader.cluster()
+                .addMember(List.of(World.peerUrl(number)), asLearner, Caller.process())
                 .thenRun(() -> {
                     if (!asLearner) {
                         grown(alone);
@@ -108,7 +112,7 @@ final class Reshaping {
 
     /** Asks the leader to remove the member of a machine; returns whether it is removed. */
     boolean expel(Member leader, Machine machine) {
-        var member = leader.members().stream()
+        var member = leader.cluster().members().stream()
                 .filter(each -> nameOf(each).equals(machine.name()))
                 .findFirst();
         member.ifPresent(gone -> remove(leader, gone));
@@ -121,7 +125,7 @@ final class Reshaping {
             var status = member.status();
             if (status.appliedIndex() == status.committedIndex()) {
                 List.copyOf(world.machines()).stream()
-                        .filter(machine -> member.members().stream()
+                        .filter(machine -> member.cluster().members().stream()
                                 .noneMatch(each -> nameOf(each).equals(machine.name())))
                         .forEach(world::retire);
             }
@@ -137,7 +141,7 @@ final class Reshaping {
                 && world.machines().stream()
                         .flatMap(machine -> machine.process().stream())
                         .filter(Reshaping::knowsItself)
-                        .allMatch(member -> member.members().stream()
+                        .allMatch(member -> member.cluster().members().stream()
                                         .filter(each -> !each.learner() && !world.isRetired(nameOf(each)))
                                         .count()
                                 <= voters(member) / 2);
@@ -152,16 +156,18 @@ final class Reshaping {
     }
 
     static boolean knowsItself(Member member) {
-        return member.members().stream().anyMatch(each -> each.id() == member.memberId());
+        return member.cluster().members().stream().anyMatch(each -> each.id() == member.memberId());
     }
 
     static long voters(Member member) {
-        return member.members().stream().filter(each -> !each.learner()).count();
+        return member.cluster().members().stream()
+                .filter(each -> !each.learner())
+                .count();
     }
 
     /** Returns the members that a member knows, for people. */
     static List<String> describe(Member member) {
-        return member.members().stream()
+        return member.cluster().members().stream()
                 .map(each -> nameOf(each) + (each.learner() ? " (learner)" : ""))
                 .toList();
     }
@@ -174,7 +180,7 @@ final class Reshaping {
     }
 
     private void equip(Member witness) {
-        for (var each : witness.members()) {
+        for (var each : witness.cluster().members()) {
             var name = nameOf(each);
             if (world.machines().stream().noneMatch(machine -> machine.name().equals(name)) && !world.isRetired(name)) {
                 world.add(Integer.parseInt(name.substring(1)), () -> arguments(each));
@@ -184,8 +190,10 @@ final class Reshaping {
 
     /** Returns the flags of a joining member, from the current member list. */
     private List<String> arguments(MemberInfo own) {
-        var members =
-                witness().map(Member::members).filter(known -> !known.isEmpty()).orElse(List.of(own));
+        var members = witness()
+                .map(member -> member.cluster().members())
+                .filter(known -> !known.isEmpty())
+                .orElse(List.of(own));
         return List.of(
                 "--initial-cluster-state=existing",
                 members.stream()

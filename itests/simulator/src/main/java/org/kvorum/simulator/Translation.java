@@ -40,15 +40,16 @@ final class Translation {
     /** Sends a request to a member. */
     static CompletableFuture<Response> call(Member member, Request request, Caller caller) {
         if (request instanceof Request.Range range) {
-            return member.range(command(range), caller).thenApply(Translation::ranged);
+            return member.keys().range(command(range), caller).thenApply(Translation::ranged);
         }
         if (request instanceof Request.Txn txn) {
             var command = command(txn);
-            return member.txn(command, caller).thenApply(Translation::written);
+            return member.keys().txn(command, caller).thenApply(Translation::written);
         }
         if (request instanceof Request.KeepAlive keepAlive) {
-            return member.renewLease(keepAlive.lease(), caller)
-                    .thenApply(ttl -> new Response.Renewed(member.store().revision(), ttl));
+            return member.leases()
+                    .renewLease(keepAlive.lease(), caller)
+                    .thenApply(ttl -> new Response.Renewed(member.keys().store().revision(), ttl));
         }
         var command = command(request);
         return member.propose(command, caller).thenApply(result -> applied(request, result));

@@ -207,9 +207,9 @@ final class World {
 
     /** Checks that the consensus counts the same voters as the state machine. */
     private void checkVoters(Machine machine, Member member) {
-        var raft = member.raft();
+        var raft = member.diagnostics().raft();
         goUntil(raft::isDone, HEALING_MAX);
-        var listed = member.members().stream()
+        var listed = member.cluster().members().stream()
                 .filter(each -> !each.learner())
                 .map(MemberInfo::id)
                 .sorted()
@@ -244,7 +244,7 @@ final class World {
         new LongReader(this, machine, dice.millis(0, 300)).readBackup(member);
         go(LOOK_INTERVAL);
         long inUse = member.status().dbSizeInUseBytes();
-        var done = member.defragment(Caller.process());
+        var done = member.maintenance().defragment(Caller.process());
         if (!goUntil(done::isDone, HEALING_MAX) || done.isCompletedExceptionally()) {
             violation("size", machine.name() + " does not defragment when all is well: " + done);
         } else if (inUse + inUse / 2 + FREE_BYTES_MAX < machine.databaseBytes()) {
@@ -309,7 +309,7 @@ final class World {
         // After a crash, a member may not know that its last entries were committed. It discards them then.
         long least = 1;
         if (dice.chance(0.5) && survivor.resign().isDone()) {
-            least = survivor.member().orElseThrow().store().revision();
+            least = survivor.member().orElseThrow().keys().store().revision();
             survivor.stop();
         }
         perish();
@@ -399,7 +399,7 @@ final class World {
     private void hashAll() {
         long revision = machines.stream()
                 .flatMap(machine -> machine.process().stream())
-                .mapToLong(member -> member.store().revision())
+                .mapToLong(member -> member.keys().store().revision())
                 .min()
                 .orElse(0);
         machines.forEach(machine -> invariants.hash(machine, revision));
@@ -437,7 +437,7 @@ final class World {
     private long revision() {
         return machines.stream()
                 .flatMap(machine -> machine.member().stream())
-                .mapToLong(member -> member.store().revision())
+                .mapToLong(member -> member.keys().store().revision())
                 .max()
                 .orElse(0);
     }
@@ -460,7 +460,7 @@ final class World {
 
     private static FinalState stateOf(Machine machine, Member member) {
         var all = KeyRange.prefix(Bytes.EMPTY);
-        var rows = (RangeResult.Rows) member.store().range(RangeRequest.of(all.key(), all.rangeEnd()));
+        var rows = (RangeResult.Rows) member.keys().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
         return new FinalState(machine.name(), rows.revision(), Translation.kvs(rows.kvs()));
     }
 
@@ -597,7 +597,7 @@ final class World {
     /** Checks that a member which has just started knows the last vote that it has granted. */
     private void checkVote(Machine machine) {
         network.lastVoteOf(machine.name()).ifPresent(vote -> {
-            var unused = machine.process().orElseThrow().raft().thenAccept(status -> {
+            var unused = machine.process().orElseThrow().diagnostics().raft().thenAccept(status -> {
                 var state = status.hardState();
                 if (state.term() < vote.term() || (state.term() == vote.term() && state.vote() != vote.to())) {
                     violation("invariant", machine.name() + " has sent " + vote + ", but starts with " + state);

@@ -85,7 +85,7 @@ final class EngineSwitchSimTest {
             var member = machine.member().orElseThrow();
             var disk = machine.environment().disk();
             disk.cutPowerAfter(changes);
-            var switching = member.switchEngine(other, Caller.process());
+            var switching = member.maintenance().switchEngine(other, Caller.process());
             while (!disk.isPowerOff() && !switching.isDone()) {
                 put(member);
                 simulation.runUntil(() -> disk.isPowerOff() || switching.isDone(), Duration.ofMillis(1));
@@ -93,7 +93,7 @@ final class EngineSwitchSimTest {
             boolean failed = disk.isPowerOff();
             if (!failed) {
                 assertThat(switching).isCompleted();
-                assertThat(member.storage().engine()).isEqualTo(other);
+                assertThat(member.maintenance().storage().engine()).isEqualTo(other);
             }
             return failed;
         }
@@ -109,6 +109,7 @@ final class EngineSwitchSimTest {
             for (int i = 0; i < 2; i++) {
                 var switched = machine.member()
                         .orElseThrow()
+                        .maintenance()
                         .switchEngine(engine().equals("memory") ? "bbolt" : "memory", Caller.process());
                 put(machine.member().orElseThrow());
                 await(switched::isDone);
@@ -139,7 +140,7 @@ final class EngineSwitchSimTest {
         }
 
         private String engine() {
-            return machine.member().orElseThrow().storage().engine();
+            return machine.member().orElseThrow().maintenance().storage().engine();
         }
 
         private void start() {
@@ -161,7 +162,7 @@ final class EngineSwitchSimTest {
         private void check() {
             var all = KeyRange.prefix(Bytes.EMPTY);
             var rows = (RangeResult.Rows)
-                    machine.member().orElseThrow().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
+                    machine.member().orElseThrow().keys().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
             var found = new TreeSet<String>();
             rows.kvs().forEach(kv -> found.add(KeyValue.decode(kv).key().toStringUtf8()));
             assertThat(found).containsAll(acknowledged);

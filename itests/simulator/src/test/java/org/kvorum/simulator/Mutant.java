@@ -64,6 +64,7 @@ import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.StorageEngine;
@@ -311,7 +312,7 @@ enum Mutant implements Sabotage {
             return wrap(
                     Backend.Migration.class,
                     migration,
-                    (inner, given, go) -> inner.equals("goOver")
+                    (inner, given, go) -> inner.equals("cutOver")
                             ? go.with((Backend.Migration.Point) () -> {
                                 over.set(true);
                                 ((Backend.Migration.Point) Objects.requireNonNull(given[0])).reached();
@@ -690,17 +691,22 @@ enum Mutant implements Sabotage {
         public Member on(Member member) {
             // The term in which the member has applied all that was committed before.
             var caughtUp = new AtomicLong();
-            return wrap(Member.class, member, (method, arguments, call) -> {
+            var keys = wrap(MemberKeys.class, member.keys(), (method, arguments, call) -> {
                 if (!method.equals("range") || !member.isLeader() || Reshaping.voters(member) != 1) {
                     return call.with(arguments);
                 }
                 long term = member.term();
                 if (caughtUp.get() == term && arguments[0] instanceof RangeRequest request) {
-                    return CompletableFuture.completedFuture(member.store().range(request));
+                    return CompletableFuture.completedFuture(
+                            member.keys().store().range(request));
                 }
                 var unused = member.linearizableRead().thenRun(() -> caughtUp.set(term));
                 return call.with(arguments);
             });
+            return wrap(
+                    Member.class,
+                    member,
+                    (method, arguments, call) -> method.equals("keys") ? keys : call.with(arguments));
         }
     },
 

@@ -98,7 +98,8 @@ final class ClusterView implements AutoCloseable {
         }
         if ((noteLeader() || ticks % TICKS_PER_QUESTION == 0) && !asking) {
             asking = true;
-            var unused = member.statuses()
+            var unused = member.diagnostics()
+                    .statuses()
                     .whenComplete((found, failure) -> loop.execute(() -> {
                         asking = false;
                         statuses.clear();
@@ -126,15 +127,15 @@ final class ClusterView implements AutoCloseable {
         state.addProperty("version", Member.ETCD_VERSION);
         state.addProperty("clusterVersion", own.clusterVersion());
         state.addProperty("revision", own.revision());
-        state.addProperty("compacted", member.store().compactRevision());
-        state.addProperty("keys", member.store().keys());
-        state.addProperty("leases", member.leases().size());
+        state.addProperty("compacted", member.keys().store().compactRevision());
+        state.addProperty("keys", member.keys().store().keys());
+        state.addProperty("leases", member.leases().lessor().size());
         long committed = statuses.values().stream()
                 .mapToLong(MemberStatus::committedIndex)
                 .max()
                 .orElse(0);
         var members = new JsonArray();
-        member.members().forEach(info -> members.add(member(info, committed)));
+        member.cluster().members().forEach(info -> members.add(member(info, committed)));
         state.add("members", members);
         var alarms = new JsonArray();
         own.alarms().forEach(alarm -> {

@@ -17,12 +17,12 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Setting;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
@@ -50,7 +50,7 @@ final class Console implements WebPages, AutoCloseable {
     private static final int UNAUTHORIZED = 401;
 
     private final Member member;
-    private final Surroundings surroundings;
+    private final ConsoleServices services;
     private final EventLoop loop;
     private final Assets assets = new Assets();
     private final ClusterView cluster;
@@ -58,14 +58,14 @@ final class Console implements WebPages, AutoCloseable {
     private final LockList locks;
     private final History history;
 
-    Console(Member member, Environment environment, Surroundings surroundings) {
+    Console(Member member, Environment environment, ConsoleServices services) {
         this.member = member;
-        this.surroundings = surroundings;
+        this.services = services;
         this.loop = environment.newEventLoop("console", failure -> LOG.error("the console failed", failure));
         this.cluster = new ClusterView(member, loop, environment.clock());
         this.keys = new KeyTree(member);
         this.locks = new LockList(member);
-        this.history = new History(surroundings::metrics, member::usage, loop, environment.clock());
+        this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
     }
 
     private static Method method(String name, org.kvorum.api.auth.Access access) {
@@ -74,7 +74,8 @@ final class Console implements WebPages, AutoCloseable {
 
     @Override
     public CompletionStage<WebResponse> answer(WebRequest request) {
-        var refusal = Access.refusal(request, surroundings.settings(), member.members());
+        var refusal =
+                Access.refusal(request, services.settings(), member.cluster().members());
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
@@ -89,7 +90,7 @@ final class Console implements WebPages, AutoCloseable {
     }
 
     private CompletionStage<WebResponse> data(String name, WebRequest request) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         var caller = auth.isEnabled()
                 ? auth.identify(Tokens.presented(request.header("Authorization").orElse("")), "")
                 : Caller.unknown();
@@ -126,15 +127,15 @@ final class Console implements WebPages, AutoCloseable {
             case "cluster" -> cluster.next(parameter(request, "seen")).toCompletableFuture();
             case "locks" -> locks.list(method, caller).thenApply(Access::json);
             case "history" ->
-                history.after(parameter(request, "after"), member.auth().checkRoot(caller) == null)
+                history.after(parameter(request, "after"), member.users().auth().checkRoot(caller) == null)
                         .toCompletableFuture();
             case "slow" -> CompletableFuture.completedFuture(Access.json(slowRequests()));
-            default -> CompletableFuture.completedFuture(Access.json(SettingsTable.of(surroundings.settings())));
+            default -> CompletableFuture.completedFuture(Access.json(SettingsTable.of(services.settings())));
         });
     }
 
     private static WebResponse refused(Throwable failure) {
-        var cause = RpcException.unwrap(failure);
+        var cause = Futures.unwrap(failure);
         if (cause instanceof IllegalArgumentException) {
             return WebResponse.text(400, "malformed parameter: " + cause.getMessage() + "\n");
         }
@@ -152,16 +153,16 @@ final class Console implements WebPages, AutoCloseable {
 
     /** Tells the page whether it needs a login, and for whom it shows data. */
     private JsonElement session(Caller caller) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         var session = new JsonObject();
         session.addProperty("authentication", auth.isEnabled());
         boolean valid = auth.checkUser(caller) == null && auth.checkLogin(caller) == null;
         session.addProperty("user", valid ? caller.username() : "");
         session.addProperty("root", valid && auth.checkRoot(caller) == null);
         session.addProperty("valid", valid);
-        session.addProperty("gateway", surroundings.settings().get(Setting.ENABLE_GRPC_GATEWAY));
+        session.addProperty("gateway", services.settings().get(Setting.ENABLE_GRPC_GATEWAY));
         var pages = new JsonArray();
-        surroundings.pages().forEach(page -> {
+        services.pages().forEach(page -> {
             var shown = new JsonObject();
             shown.addProperty("title", page.title());
             shown.addProperty("path", page.path());
@@ -173,7 +174,7 @@ final class Console implements WebPages, AutoCloseable {
 
     private JsonArray slowRequests() {
         var list = new JsonArray();
-        surroundings.slowRequests().forEach(slow -> {
+        services.slowRequests().forEach(slow -> {
             var shown = new JsonObject();
             shown.addProperty("start", slow.start().toEpochMilli());
             shown.addProperty("millis", slow.duration().toMillis());

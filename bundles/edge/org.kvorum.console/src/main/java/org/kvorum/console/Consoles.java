@@ -86,7 +86,7 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
     }
 
     /** Looks up the services of a member whenever they are needed. */
-    private final class Services implements Surroundings {
+    private final class Services implements ConsoleServices {
         private final String filter;
 
         Services(String member) {

@@ -51,7 +51,7 @@ final class KeyTree {
             throw new IllegalArgumentException("the page begins outside of its level");
         }
         var whole = KeyRange.prefix(prefix);
-        var refusal = member.auth().checkRead(caller, whole);
+        var refusal = member.users().auth().checkRead(caller, whole);
         boolean partly = refusal == ErrorCode.PERMISSION_DENIED;
         var ranges = partly ? permitted(prefix, caller) : List.of(whole);
         var request = new Request(method, ranges.stream().map(Touch::read).toList(), () -> RequestText.of(whole));
@@ -103,7 +103,7 @@ final class KeyTree {
     /** Returns the first pairs of a range, without their values. */
     private Stream<KeyValue> pairs(Bytes from, Bytes end, int max) {
         var request = new RangeRequest(from, end, max, 0, 0, 0, true, true, false, 0, 0, 0, 0);
-        return member.store().range(request) instanceof RangeResult.Rows rows
+        return member.keys().store().range(request) instanceof RangeResult.Rows rows
                 ? rows.kvs().stream().map(KeyValue::decode)
                 : Stream.empty();
     }
@@ -119,7 +119,7 @@ final class KeyTree {
     }
 
     private JsonObject branch(Bytes prefix, KeyRange below) {
-        var usage = member.store().usage(below);
+        var usage = member.keys().store().usage(below);
         var entry = new JsonObject();
         entry.addProperty("prefix", Base64Text.encode(prefix));
         entry.addProperty("keys", usage.keys());
@@ -128,7 +128,7 @@ final class KeyTree {
     }
 
     private JsonObject page(JsonArray entries, KeyRange whole, @Nullable Bytes next) {
-        var usage = member.store().usage(whole);
+        var usage = member.keys().store().usage(whole);
         var page = new JsonObject();
         page.add("entries", entries);
         page.addProperty("keys", usage.keys());
@@ -141,7 +141,7 @@ final class KeyTree {
 
     /** Returns the ranges below the prefix that the user may read, when that is not all of it. */
     private List<KeyRange> permitted(Bytes prefix, Caller caller) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         return auth.rolesOf(caller.username()).orElse(List.of()).stream()
                 .flatMap(role -> auth.permissionsOf(role).stream().flatMap(List::stream))
                 .filter(permission ->

@@ -51,15 +51,20 @@ final class LockList {
 
     private Map<Bytes, List<KeyValue>> find(Caller caller) {
         var locks = new TreeMap<Bytes, List<KeyValue>>();
-        for (long lease : member.leases().leases().stream().limit(LEASES_MAX).toList()) {
+        for (long lease :
+                member.leases().lessor().leases().stream().limit(LEASES_MAX).toList()) {
             var end = Bytes.utf8("/" + Long.toHexString(lease));
-            for (var key :
-                    member.leases().lookup(lease).map(found -> found.keys()).orElse(List.of())) {
+            for (var key : member.leases()
+                    .lessor()
+                    .lookup(lease)
+                    .map(found -> found.keys())
+                    .orElse(List.of())) {
                 int length = key.length() - end.length();
                 if (length >= 0
                         && key.slice(length, key.length()).equals(end)
-                        && member.auth().checkRead(caller, KeyRange.single(key)) == null
-                        && member.store().range(RangeRequest.of(key, Bytes.EMPTY)) instanceof RangeResult.Rows rows
+                        && member.users().auth().checkRead(caller, KeyRange.single(key)) == null
+                        && member.keys().store().range(RangeRequest.of(key, Bytes.EMPTY))
+                                instanceof RangeResult.Rows rows
                         && !rows.kvs().isEmpty()) {
                     locks.computeIfAbsent(key.slice(0, length), name -> new ArrayList<>())
                             .add(KeyValue.decode(rows.kvs().get(0)));
@@ -82,15 +87,17 @@ final class LockList {
             shown.add("keys", keys);
             list.add(shown);
             long holder = lock.getValue().get(0).lease();
-            times.add(member.leaseTimeToLive(holder, false, Caller.process()).handle((lease, failure) -> {
-                if (lease != null) {
-                    synchronized (shown) {
-                        shown.addProperty("remaining", lease.remainingSeconds());
-                        shown.addProperty("ttl", lease.grantedTtlSeconds());
-                    }
-                }
-                return shown;
-            }));
+            times.add(member.leases()
+                    .leaseTimeToLive(holder, false, Caller.process())
+                    .handle((lease, failure) -> {
+                        if (lease != null) {
+                            synchronized (shown) {
+                                shown.addProperty("remaining", lease.remainingSeconds());
+                                shown.addProperty("ttl", lease.grantedTtlSeconds());
+                            }
+                        }
+                        return shown;
+                    }));
         });
         return CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> list);

@@ -77,12 +77,12 @@ final class LocalClient {
 
     /** Opens a stream of watchers; the user of this object closes it. */
     WatchStream watches(WatchSink sink) {
-        return member.watches().open(sink);
+        return member.keys().watches().open(sink);
     }
 
     /** Runs the task when a stream can be opened after the hub has ended one. */
     void whenWatchesOpen(Runnable task) {
-        member.watches().whenOpen(task);
+        member.keys().watches().whenOpen(task);
     }
 
     /** Writes a response header as field 1. */

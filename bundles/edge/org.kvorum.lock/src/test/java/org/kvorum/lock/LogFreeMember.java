@@ -4,9 +4,9 @@ package org.kvorum.lock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthOptions;
@@ -19,21 +19,22 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.MemberChange;
-import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberDiagnostics;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
+import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.AlarmRequest;
-import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.LeaseGrantRequest;
@@ -49,7 +50,7 @@ import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.watch.LoopWatchHubFactory;
 
 /** A member with real parts but without a log. Proposals are applied at once. */
-final class LogFreeMember implements Member {
+final class LogFreeMember implements Member, MemberKeys {
     private final KvStore store;
     private final Lessor lessor;
     private final SpareHub hub;
@@ -164,34 +165,32 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public Lessor leases() {
-        return lessor;
-    }
-
-    @Override
-    public CompletableFuture<List<Long>> leaseIds(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public AuthStore auth() {
-        return auth;
-    }
-
-    @Override
-    public CompletableFuture<String> authenticate(String username, String password, Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<ApplyResult> proposeWithPassword(
-            String password, Function<String, AuthCommand> command, Caller caller) {
-        return propose(command.apply(""), caller);
+    public MemberKeys keys() {
+        return this;
     }
 
     @Override
     public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
         return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
+    }
+
+    Lessor lessor() {
+        return lessor;
+    }
+
+    @Override
+    public CompletableFuture<Void> election() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> joined() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<MemberFault> fault() {
+        throw new UnsupportedOperationException();
     }
 
     @Override
@@ -205,67 +204,32 @@ final class LogFreeMember implements Member {
     }
 
     @Override
-    public CompletableFuture<Long> renewLease(long id, Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<Lessor.LeaseInfo> leaseTimeToLive(long id, boolean keys, Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public List<AlarmRequest> alarms(int kind) {
-        return List.of();
-    }
-
-    @Override
-    public List<MemberInfo> members() {
-        return List.of();
-    }
-
-    @Override
-    public CompletableFuture<Void> defragment(Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public <T> CompletableFuture<T> offload(Callable<T> job) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller) {
+    public MemberLeases leases() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
+    public MemberCluster cluster() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller) {
+    public MemberMaintenance maintenance() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<MemberChange> promoteMember(long id, Caller caller) {
+    public MemberUsers users() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
+    public MemberDiagnostics diagnostics() {
         throw new UnsupportedOperationException();
     }
 }

@@ -25,10 +25,16 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
+import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
@@ -57,7 +63,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One member: starts and stops the parts from {@link MemberAssembly}, and passes requests to them. */
-public final class RunningMember implements Member, AutoCloseable {
+public final class RunningMember
+        implements Member,
+                MemberKeys,
+                MemberLeases,
+                MemberCluster,
+                MemberMaintenance,
+                MemberUsers,
+                MemberDiagnostics,
+                AutoCloseable {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -473,7 +487,37 @@ public final class RunningMember implements Member, AutoCloseable {
     }
 
     @Override
-    public Lessor leases() {
+    public MemberKeys keys() {
+        return this;
+    }
+
+    @Override
+    public MemberLeases leases() {
+        return this;
+    }
+
+    @Override
+    public MemberCluster cluster() {
+        return this;
+    }
+
+    @Override
+    public MemberMaintenance maintenance() {
+        return this;
+    }
+
+    @Override
+    public MemberUsers users() {
+        return this;
+    }
+
+    @Override
+    public MemberDiagnostics diagnostics() {
+        return this;
+    }
+
+    @Override
+    public Lessor lessor() {
         return parts.state.lessor();
     }
 

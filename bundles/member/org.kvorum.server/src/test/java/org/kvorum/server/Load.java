@@ -42,8 +42,8 @@ public final class Load implements AutoCloseable {
     public Load(Member member, String prefix) {
         this.member = member;
         this.prefix = prefix;
-        nextRevision = new AtomicLong(member.store().revision() + 1);
-        watch = member.watches().open(new WatchSink() {
+        nextRevision = new AtomicLong(member.keys().store().revision() + 1);
+        watch = member.keys().watches().open(new WatchSink() {
             @Override
             public boolean isReady() {
                 return true;
@@ -98,7 +98,7 @@ public final class Load implements AutoCloseable {
     public long finish() throws InterruptedException {
         close();
         assertThat(room.tryAcquire(AT_ONCE, TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        LocalCluster.await(() -> nextRevision.get() == member.store().revision() + 1);
+        LocalCluster.await(() -> nextRevision.get() == member.keys().store().revision() + 1);
         watch.close();
         assertThat(failure.get()).isNull();
         return acknowledged.get();

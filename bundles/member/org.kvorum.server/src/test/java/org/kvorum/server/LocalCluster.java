@@ -240,7 +240,7 @@ public final class LocalCluster implements AutoCloseable {
     public static long keys(Member member) throws Exception {
         var zero = Bytes.of((byte) 0);
         var all = new RangeRequest(zero, zero, 0, 0, 0, 0, true, false, true, 0, 0, 0, 0);
-        return ((RangeResult.Rows) get(member.range(all, Caller.process()))).count();
+        return ((RangeResult.Rows) get(member.keys().range(all, Caller.process()))).count();
     }
 
     /** Waits until the member's own state has this number of keys. */
@@ -259,7 +259,7 @@ public final class LocalCluster implements AutoCloseable {
     public static MemberChange promote(Member asked, long id) throws Exception {
         for (int i = 0; ; i++) {
             try {
-                return get(asked.promoteMember(id, Caller.process()));
+                return get(asked.cluster().promoteMember(id, Caller.process()));
             } catch (ExecutionException e) {
                 boolean tooEarly = e.getCause() instanceof RequestException refused
                         && refused.error() == ErrorCode.LEARNER_NOT_READY;

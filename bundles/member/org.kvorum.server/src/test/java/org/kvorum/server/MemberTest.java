@@ -117,7 +117,7 @@ class MemberTest {
                 for (int i = 0; i < 10; i++) {
                     put(running.member(), "run" + run + "/" + i, "v");
                 }
-                assertThat(running.member().store().revision()).isEqualTo(1 + (run + 1) * 10L);
+                assertThat(running.member().keys().store().revision()).isEqualTo(1 + (run + 1) * 10L);
             }
         }
     }
@@ -149,7 +149,7 @@ class MemberTest {
             assertThat(status.leader()).isEqualTo(running.member().memberId());
             assertThat(status.committedIndex()).isEqualTo(4);
             assertThat(status.clusterVersion()).isEqualTo("3.7.0");
-            assertThat(running.member().members()).singleElement().satisfies(member -> {
+            assertThat(running.member().cluster().members()).singleElement().satisfies(member -> {
                 assertThat(member.name()).isEqualTo("m");
                 assertThat(member.clientUrls()).containsExactly("http://localhost:2379");
             });
@@ -178,7 +178,7 @@ class MemberTest {
             assertThat(granted.id()).isPositive();
             get(propose(member, new PutRequest(Bytes.utf8("b"), KEY, granted.id(), false, false, false)));
             get(propose(member, new PutRequest(Bytes.utf8("a"), KEY, granted.id(), false, false, false)));
-            long before = member.store().revision();
+            long before = member.keys().store().revision();
             var revoked = (ApplyResult.LeaseRevoked) get(propose(member, new LeaseRevokeRequest(granted.id())));
             assertThat(revoked.revision()).isEqualTo(before + 1);
             assertThat(keys(member)).isEmpty();
@@ -195,11 +195,13 @@ class MemberTest {
             get(propose(running.member(), new PutRequest(KEY, KEY, id, false, false, false)));
         }
         try (var running = start("bbolt")) {
-            var info = get(running.member().leaseTimeToLive(id, true, Caller.process()));
+            var info = get(running.member().leases().leaseTimeToLive(id, true, Caller.process()));
             assertThat(info.grantedTtlSeconds()).isEqualTo(600);
             assertThat(info.keys()).containsExactly(KEY);
-            assertThat(get(running.member().renewLease(id, Caller.process()))).isEqualTo(600);
-            assertThat(get(running.member().renewLease(78, Caller.process()))).isZero();
+            assertThat(get(running.member().leases().renewLease(id, Caller.process())))
+                    .isEqualTo(600);
+            assertThat(get(running.member().leases().renewLease(78, Caller.process())))
+                    .isZero();
         }
     }
 
@@ -217,12 +219,12 @@ class MemberTest {
                 assertThat(e).hasCauseInstanceOf(RequestException.class);
             }
             assertThat(done).isBetween(1, 20);
-            assertThat(member.alarms(0)).hasSize(1);
+            assertThat(member.maintenance().alarms(0)).hasSize(1);
             assertRefused(ErrorCode.NO_SPACE, propose(member, putRequest("small", "does not fit either")));
 
-            get(propose(member, new CompactionRequest(member.store().revision(), true)));
-            get(member.defragment(Caller.process()));
-            var alarm = member.alarms(0).get(0);
+            get(propose(member, new CompactionRequest(member.keys().store().revision(), true)));
+            get(member.maintenance().defragment(Caller.process()));
+            var alarm = member.maintenance().alarms(0).get(0);
             get(propose(member, new AlarmRequest(2, alarm.memberId(), alarm.alarm())));
             put(member, "small", "fits");
         }
@@ -256,7 +258,7 @@ class MemberTest {
         }
         try (var running = start("bbolt")) {
             assertThat(keys(running.member())).hasSize(40);
-            assertThat(running.member().store().revision()).isEqualTo(41);
+            assertThat(running.member().keys().store().revision()).isEqualTo(41);
         }
     }
 
@@ -267,11 +269,11 @@ class MemberTest {
             put(member, "a", "1");
             keys(member);
             get(propose(member, new LeaseGrantRequest(60, 7)));
-            get(member.renewLease(7, Caller.process()));
+            get(member.leases().renewLease(7, Caller.process()));
             var compacted = (ApplyResult.Compacted) get(propose(member, new CompactionRequest(2, true)));
             get(compacted.removed());
-            assertThat(member.store().hashKv(0)).isInstanceOf(KvHash.Value.class);
-            get(member.defragment(Caller.process()));
+            assertThat(member.keys().store().hashKv(0)).isInstanceOf(KvHash.Value.class);
+            get(member.maintenance().defragment(Caller.process()));
             var page = metrics.page(null).body().toStringUtf8();
             assertThat(page.lines())
                     .contains(
@@ -317,21 +319,21 @@ class MemberTest {
         try (var alone = start("bbolt")) {
             put(alone.member(), "kept", "v");
             long id = alone.member().memberId();
-            get(alone.member().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
+            get(alone.member().cluster().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
             // One of two members is not a majority: this put stays uncommitted and must be discarded.
             var unused = propose(alone.member(), putRequest("never committed", "v"));
-            assertThat(alone.member().members()).hasSize(2);
+            assertThat(alone.member().cluster().members()).hasSize(2);
             assertThat(id).isEqualTo(alone.member().memberId());
         }
         settings.put("force-new-cluster", "true");
         try (var forced = start("bbolt")) {
-            assertThat(forced.member().members()).hasSize(1);
+            assertThat(forced.member().cluster().members()).hasSize(1);
             assertThat(keys(forced.member())).containsExactly("kept");
             put(forced.member(), "new", "v");
         }
         settings.put("force-new-cluster", "false");
         try (var later = start("bbolt")) {
-            assertThat(later.member().members()).hasSize(1);
+            assertThat(later.member().cluster().members()).hasSize(1);
             assertThat(keys(later.member())).containsExactly("kept", "new");
         }
     }
@@ -439,7 +441,7 @@ class MemberTest {
 
     private static List<String> keys(Member member) throws Exception {
         var all = KeyRange.prefix(Bytes.EMPTY);
-        var result = get(member.range(RangeRequest.of(all.key(), all.rangeEnd()), Caller.process()));
+        var result = get(member.keys().range(RangeRequest.of(all.key(), all.rangeEnd()), Caller.process()));
         return ((RangeResult.Rows) result)
                 .kvs().stream()
                         .map(kv -> KeyValue.decode(kv).key().toStringUtf8())

@@ -68,7 +68,7 @@ class OlderVersionsTest {
 
         for (int start = 0; start < 2; start++) {
             var member = cluster.restart("a");
-            assertThat(member.members()).map(MemberInfo::id).containsExactly(9L, EtcdDirectory.ID);
+            assertThat(member.cluster().members()).map(MemberInfo::id).containsExactly(9L, EtcdDirectory.ID);
             put(member, "key", "value");
             cluster.stop("a");
         }
@@ -137,8 +137,8 @@ class OlderVersionsTest {
         etcd().version("3.7.0").listed().write();
         var before = EtcdDirectory.contents(directory).keySet();
 
-        get(cluster.restart("a").switchEngine("memory", Caller.process()));
-        get(cluster.member("a").switchEngine("xodus", Caller.process()));
+        get(cluster.restart("a").maintenance().switchEngine("memory", Caller.process()));
+        get(cluster.member("a").maintenance().switchEngine("xodus", Caller.process()));
         cluster.stop("a");
 
         assertThat(EtcdDirectory.contents(directory).keySet())

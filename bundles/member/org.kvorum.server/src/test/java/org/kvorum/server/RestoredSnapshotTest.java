@@ -61,7 +61,7 @@ class RestoredSnapshotTest {
 
             var restored = cluster.restart("a");
             assertThat(restored.memberId()).isEqualTo(id);
-            assertThat(restored.storage().engine()).isEqualTo("bbolt");
+            assertThat(restored.maintenance().storage().engine()).isEqualTo("bbolt");
             assertThat(keys(restored)).isEqualTo(1);
             put(restored, "new", "v");
             cluster.stop("a");
@@ -106,7 +106,7 @@ class RestoredSnapshotTest {
                 .varintPresent(1, member.memberId())
                 .varintPresent(2, member.clusterId())
                 .toBytes();
-        var info = member.members().get(0);
+        var info = member.cluster().members().get(0);
         var founding = Founding.of(List.of(new BackendMembershipFactory().bootstrapChange(info)));
         var wal = new FileWalFactory(new SeriesRegistry(environment), environment)
                 .create(environment.disk(), options, metadata, founding.entries(), founding.hardState());
@@ -116,7 +116,7 @@ class RestoredSnapshotTest {
 
     private void fill(Store store, Member member) throws Exception {
         var file = directory.resolve("image");
-        try (var image = get(member.snapshot(Caller.process()))) {
+        try (var image = get(member.maintenance().snapshot(Caller.process()))) {
             write(image::read, file);
         }
         new BboltFormat().read(environment.disk(), file, store::write);

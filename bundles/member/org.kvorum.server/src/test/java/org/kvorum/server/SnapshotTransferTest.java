@@ -49,7 +49,7 @@ class SnapshotTransferTest {
             awaitSame(cluster);
             awaitDatabase("c");
             assertThat(keys(late)).isEqualTo(keys);
-            assertThat(late.leases().lookup(7).orElseThrow().keys()).hasSize((int) keys - 1);
+            assertThat(late.leases().lessor().lookup(7).orElseThrow().keys()).hasSize((int) keys - 1);
 
             putMany(leader, "after", 50, 0);
             propose(leader, new LeaseRevokeRequest(7));
@@ -68,11 +68,11 @@ class SnapshotTransferTest {
     void newLearnerReceivesTheDatabase(String engine) throws Exception {
         try (var cluster = cluster(engine).found("a")) {
             putMany(cluster.leader(), "k", 300, 0);
-            get(cluster.leader().addMember(List.of(cluster.url("b")), true, Caller.process()));
+            get(cluster.leader().cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.join("b");
             awaitSame(cluster);
             awaitDatabase("b");
-            assertThat(learner.members()).hasSize(2);
+            assertThat(learner.cluster().members()).hasSize(2);
             assertThat(keys(learner)).isEqualTo(300);
             LocalCluster.promote(cluster.leader(), learner.memberId());
             get(learner.linearizableRead());
@@ -92,7 +92,7 @@ class SnapshotTransferTest {
             assertThat(keys(lone)).isEqualTo(2500);
             putMany(lone, "more", 1500, 0);
 
-            get(lone.addMember(List.of(cluster.url("b")), false, Caller.process()));
+            get(lone.cluster().addMember(List.of(cluster.url("b")), false, Caller.process()));
             var joined = cluster.join("b");
             awaitSame(cluster);
             awaitDatabase("b");
@@ -152,14 +152,14 @@ class SnapshotTransferTest {
     private static void awaitSame(LocalCluster cluster) throws Exception {
         var leader = cluster.leader();
         long revision = cluster.members().stream()
-                .mapToLong(member -> member.store().revision())
+                .mapToLong(member -> member.keys().store().revision())
                 .max()
                 .orElseThrow();
-        await(() -> leader.store().revision() == revision);
+        await(() -> leader.keys().store().revision() == revision);
         for (var member : cluster.members()) {
-            await(() -> member.store().revision() == revision);
-            assertThat(((KvHash.Value) member.store().hashKv(0)).hash())
-                    .isEqualTo(((KvHash.Value) leader.store().hashKv(0)).hash());
+            await(() -> member.keys().store().revision() == revision);
+            assertThat(((KvHash.Value) member.keys().store().hashKv(0)).hash())
+                    .isEqualTo(((KvHash.Value) leader.keys().store().hashKv(0)).hash());
         }
     }
 }

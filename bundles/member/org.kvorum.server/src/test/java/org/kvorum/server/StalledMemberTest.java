@@ -40,27 +40,28 @@ final class StalledMemberTest {
         try (var cluster = new LocalCluster(directory).with("election-timeout", "5000");
                 var stalls = new Stalls(cluster)) {
             var leader = cluster.found("a").member("a");
-            get(leader.addMember(List.of(cluster.url("b")), true, Caller.process()));
+            get(leader.cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.join("b");
             put(leader, "x", "old");
             assertThatThrownBy(() -> put(learner, "x", "refused"))
                     .hasMessageContaining(ErrorCode.LEARNER_UNSUPPORTED.text());
-            assertThatThrownBy(() -> get(learner.removeMember(leader.memberId(), Caller.process())))
+            assertThatThrownBy(() -> get(learner.cluster().removeMember(leader.memberId(), Caller.process())))
                     .hasMessageContaining(ErrorCode.LEARNER_UNSUPPORTED.text());
             get(learner.linearizableRead());
 
             stalls.stall(leader, APPLIER);
-            var promotion = leader.promoteMember(learner.memberId(), Caller.process());
+            var promotion = leader.cluster().promoteMember(learner.memberId(), Caller.process());
             while (learner.status().learner()) {
                 if (promotion.isCompletedExceptionally()) {
-                    promotion = leader.promoteMember(learner.memberId(), Caller.process());
+                    promotion = leader.cluster().promoteMember(learner.memberId(), Caller.process());
                 }
                 get(learner.linearizableRead());
             }
             put(learner, "x", "new");
-            var read = leader.range(
-                    new RangeRequest(Bytes.utf8("x"), Bytes.EMPTY, 0, 0, 0, 0, false, false, false, 0, 0, 0, 0),
-                    Caller.process());
+            var read = leader.keys()
+                    .range(
+                            new RangeRequest(Bytes.utf8("x"), Bytes.EMPTY, 0, 0, 0, 0, false, false, false, 0, 0, 0, 0),
+                            Caller.process());
             assertThat(read).isNotDone();
             stalls.release();
 
@@ -83,12 +84,12 @@ final class StalledMemberTest {
                 assertThat(check.ask(member).getNow(null)).get().asString().contains(APPLIER);
             }
             // The lease would have expired by now, and the renewal does not wait for the put.
-            assertThat(get(member.renewLease(LEASE, Caller.process()))).isEqualTo(4);
+            assertThat(get(member.leases().renewLease(LEASE, Caller.process()))).isEqualTo(4);
 
             stalls.release();
             await(() -> member.fault().isEmpty());
             assertThat(get(MemberCheck.LINEARIZABLE_READ.ask(member))).isEmpty();
-            await(() -> !member.leases().exists(LEASE));
+            await(() -> !member.leases().lessor().exists(LEASE));
         }
     }
 
@@ -101,7 +102,7 @@ final class StalledMemberTest {
             stalls.stall(leader, APPLIER);
             get(propose(cluster.follower(), new LeaseRevokeRequest(LEASE)));
 
-            var renewal = leader.renewLease(LEASE, Caller.process());
+            var renewal = leader.leases().renewLease(LEASE, Caller.process());
             assertThatThrownBy(() -> renewal.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
             stalls.release();
 

@@ -67,9 +67,9 @@ final class StoppingTest {
 
             waiting.forEach(StoppingTest::assertStopped);
             questions.forEach(question -> assertStopped(question.get()));
-            assertStopped(member.raft());
+            assertStopped(member.diagnostics().raft());
             assertStopped(member.offload(() -> 1));
-            assertStopped(member.snapshot(Caller.process()));
+            assertStopped(member.maintenance().snapshot(Caller.process()));
         }
     }
 
@@ -84,7 +84,7 @@ final class StoppingTest {
             cluster.stop("m");
 
             questions(member).forEach(question -> assertStopped(question.get()));
-            assertStopped(member.leaseIds(Caller.process()));
+            assertStopped(member.leases().leaseIds(Caller.process()));
         }
     }
 
@@ -95,7 +95,7 @@ final class StoppingTest {
 
             var member = cluster.restart("m");
 
-            assertThat(member.members()).singleElement().matches(each -> each.id() == member.memberId());
+            assertThat(member.cluster().members()).singleElement().matches(each -> each.id() == member.memberId());
             LocalCluster.put(member, "k", "v");
         }
     }
@@ -103,13 +103,15 @@ final class StoppingTest {
     @Test
     void aJoinThatFailsBeforeItWritesTheLogIsRepeatedAtTheNextStart() throws Exception {
         try (var cluster = new LocalCluster(directory)) {
-            LocalCluster.get(
-                    cluster.found("a", "b").leader().addMember(List.of(cluster.url("c")), false, Caller.process()));
+            LocalCluster.get(cluster.found("a", "b")
+                    .leader()
+                    .cluster()
+                    .addMember(List.of(cluster.url("c")), false, Caller.process()));
             beginOnAFullDisk(cluster, "c", "existing");
 
             var member = cluster.restart("c");
 
-            assertThat(member.members()).hasSize(3);
+            assertThat(member.cluster().members()).hasSize(3);
             LocalCluster.put(member, "k", "v");
         }
     }
@@ -143,12 +145,12 @@ final class StoppingTest {
         var key = new RangeRequest(Bytes.utf8("k"), Bytes.EMPTY, 0, 0, 0, 0, false, false, false, 0, 0, 0, 0);
         return List.of(
                 () -> member.propose(put, Caller.process()),
-                () -> member.range(key, Caller.process()),
+                () -> member.keys().range(key, Caller.process()),
                 member::linearizableRead,
-                () -> member.renewLease(7, Caller.process()),
-                () -> member.leaseTimeToLive(7, true, Caller.process()),
-                () -> member.addMember(List.of("http://127.0.0.1:1"), false, Caller.process()),
-                () -> member.promoteMember(7, Caller.process()));
+                () -> member.leases().renewLease(7, Caller.process()),
+                () -> member.leases().leaseTimeToLive(7, true, Caller.process()),
+                () -> member.cluster().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()),
+                () -> member.cluster().promoteMember(7, Caller.process()));
     }
 
     /** The election timeout is too long for any other way to a new leader. */
@@ -210,10 +212,10 @@ final class StoppingTest {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "xodus")) {
             var member = cluster.found("m").member("m");
             LocalCluster.put(member, "k", "v");
-            var backup = LocalCluster.get(member.snapshot(Caller.process()));
-            var switched = member.switchEngine("memory", Caller.process());
-            LocalCluster.await(() -> member.storage().engine().equals("memory")
-                    && member.storage().progress().isEmpty());
+            var backup = LocalCluster.get(member.maintenance().snapshot(Caller.process()));
+            var switched = member.maintenance().switchEngine("memory", Caller.process());
+            LocalCluster.await(() -> member.maintenance().storage().engine().equals("memory")
+                    && member.maintenance().storage().progress().isEmpty());
             assertThat(switched).isNotDone();
 
             cluster.stop("m");
@@ -232,7 +234,7 @@ final class StoppingTest {
             var member = cluster.found("m").member("m");
             LocalCluster.put(member, "k", "v");
             var applyLoop = applyLoop();
-            var switching = member.switchEngine("counting", Caller.process());
+            var switching = member.maintenance().switchEngine("counting", Caller.process());
             engine.awaitAsked();
 
             var stopping = new Thread(() -> cluster.stop("m"));

@@ -43,7 +43,7 @@ final class LocalKeyValue implements KeyValue {
         if (refusal != null) {
             return Failures.refused(refusal);
         }
-        return Failures.told(member.range(request, Caller.process()).thenApply(Results::get));
+        return Failures.told(member.keys().range(request, Caller.process()).thenApply(Results::get));
     }
 
     @Override
@@ -67,7 +67,7 @@ final class LocalKeyValue implements KeyValue {
         if (refusal != null) {
             return Failures.refused(refusal);
         }
-        return Failures.told(member.txn(request, Caller.process()).thenApply(Results::txn));
+        return Failures.told(member.keys().txn(request, Caller.process()).thenApply(Results::txn));
     }
 
     @Override

@@ -76,7 +76,7 @@ final class LocalLeases implements Leases {
 
     @Override
     public CompletableFuture<Duration> renew(long id) {
-        return Failures.told(member.renewLease(id, Caller.process()).thenApply(ttl -> {
+        return Failures.told(member.leases().renewLease(id, Caller.process()).thenApply(ttl -> {
             if (ttl <= 0) {
                 throw gone();
             }
@@ -91,21 +91,22 @@ final class LocalLeases implements Leases {
 
     @Override
     public CompletableFuture<LeaseState> state(long id, boolean keys) {
-        return Failures.told(member.leaseTimeToLive(id, keys, Caller.process()).thenApply(info -> {
-            if (info.remainingSeconds() < 0) {
-                throw gone();
-            }
-            return new LeaseState(
-                    id,
-                    Duration.ofSeconds(info.grantedTtlSeconds()),
-                    Duration.ofSeconds(info.remainingSeconds()),
-                    info.keys());
-        }));
+        return Failures.told(
+                member.leases().leaseTimeToLive(id, keys, Caller.process()).thenApply(info -> {
+                    if (info.remainingSeconds() < 0) {
+                        throw gone();
+                    }
+                    return new LeaseState(
+                            id,
+                            Duration.ofSeconds(info.grantedTtlSeconds()),
+                            Duration.ofSeconds(info.remainingSeconds()),
+                            info.keys());
+                }));
     }
 
     @Override
     public List<Long> all() {
-        return member.leases().leases();
+        return member.leases().lessor().leases();
     }
 
     /** Stops the renewal of all held leases. */

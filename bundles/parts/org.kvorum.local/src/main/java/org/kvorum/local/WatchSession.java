@@ -85,7 +85,7 @@ final class WatchSession implements Watch.Watching {
         // the watch must include the next write of the caller.
         this.next = request.startRevision() > 0
                 ? request.startRevision()
-                : member.store().revision() + 1;
+                : member.keys().store().revision() + 1;
     }
 
     void begin() {
@@ -246,7 +246,7 @@ final class WatchSession implements Watch.Watching {
         private @Nullable WatchStream stream;
 
         void open() {
-            var opened = member.watches().open(this);
+            var opened = member.keys().watches().open(this);
             stream = opened;
             opened.create(new WatchCreate(
                     selection.span(),

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
 
 /** Wraps a member, to delay its answers or to refuse requests. */
 final class AnswerGate implements InvocationHandler {
@@ -25,7 +27,10 @@ final class AnswerGate implements InvocationHandler {
 
     /** Returns the wrapped member. */
     Member front() {
-        return (Member) Proxy.newProxyInstance(Member.class.getClassLoader(), new Class<?>[] {Member.class}, this);
+        return (Member) Proxy.newProxyInstance(
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class, MemberKeys.class, MemberLeases.class},
+                this);
     }
 
     /** Delays the answers of a method until the future completes. The method still runs at once. */
@@ -52,13 +57,19 @@ final class AnswerGate implements InvocationHandler {
 
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
+        if (method.getReturnType().isInstance(proxy)) {
+            return proxy;
+        }
+        var role = method.getDeclaringClass();
+        Object target =
+                role == MemberKeys.class ? member.keys() : role == MemberLeases.class ? member.leases() : member;
         boolean answersLater = method.getReturnType() == CompletableFuture.class;
         var opens = answersLater ? gate.apply(method.getName()) : OPEN;
         if (opens.isCompletedExceptionally()) {
             return opens;
         }
         try {
-            var answer = method.invoke(member, arguments);
+            var answer = method.invoke(target, arguments);
             return answersLater ? opens.thenCompose(open -> (CompletableFuture<?>) answer) : answer;
         } catch (InvocationTargetException e) {
             throw e.getCause();

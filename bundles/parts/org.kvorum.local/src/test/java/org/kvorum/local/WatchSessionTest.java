@@ -14,6 +14,7 @@ import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
@@ -44,7 +45,12 @@ final class WatchSessionTest {
 
     private static Member member(WatchHub hub) {
         return (Member) Proxy.newProxyInstance(
-                Member.class.getClassLoader(), new Class<?>[] {Member.class}, (self, method, args) -> {
+                Member.class.getClassLoader(),
+                new Class<?>[] {Member.class, MemberKeys.class},
+                (self, method, args) -> {
+                    if (method.getName().equals("keys")) {
+                        return self;
+                    }
                     assertThat(method.getName()).isEqualTo("watches");
                     return hub;
                 });

@@ -141,10 +141,10 @@ final class StoreMigration implements Backend.Migration {
     }
 
     @Override
-    public CompletableFuture<Void> goOver(Point point) {
+    public CompletableFuture<Void> cutOver(Point point) {
         var done = new CompletableFuture<Void>();
         loop.execute(() -> {
-            var failed = goOverNow(point);
+            var failed = cutOverNow(point);
             if (failed == null) {
                 done.complete(null);
             } else {
@@ -159,7 +159,7 @@ final class StoreMigration implements Backend.Migration {
         return done;
     }
 
-    private @Nullable Throwable goOverNow(Point point) {
+    private @Nullable Throwable cutOverNow(Point point) {
         engineLock.lock();
         try {
             if (stage != Stage.FOLLOWING) {
@@ -221,7 +221,7 @@ final class StoreMigration implements Backend.Migration {
         } catch (RuntimeException e) {
             why.addSuppressed(e);
         }
-        // No effect if the copy had completed before; then goOver() reports the failure.
+        // No effect if the copy had completed before; then cutOver() reports the failure.
         copied.completeExceptionally(why);
     }
 

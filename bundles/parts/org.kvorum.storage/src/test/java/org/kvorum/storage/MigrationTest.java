@@ -97,7 +97,7 @@ final class MigrationTest {
 
             writeSomething(backend, random);
             var inMemory = backend.view();
-            var over = migration.goOver(() -> {
+            var over = migration.cutOver(() -> {
                 assertThat(records(target)).isEqualTo(records(old));
                 assertThat(backend.durable()).isTrue();
             });
@@ -166,7 +166,7 @@ final class MigrationTest {
                 writeSomething(backend, random);
                 commit(backend);
             }
-            var over = migration.goOver(() -> {
+            var over = migration.cutOver(() -> {
                 throw new AssertionError("must not go there");
             });
             loop.runAll();
@@ -200,7 +200,7 @@ final class MigrationTest {
             fill(backend, new Random(1));
             var migration = backend.migrateTo(target, false);
             loop.runAll();
-            var over = migration.goOver(() -> {
+            var over = migration.cutOver(() -> {
                 throw new IOException("no such file");
             });
             loop.runAll();
@@ -221,7 +221,7 @@ final class MigrationTest {
             var migration = backend.migrateTo(target, false);
             loop.runAll();
             target.unreadable = true;
-            var over = migration.goOver(() -> {
+            var over = migration.cutOver(() -> {
                 throw new AssertionError("must not go there");
             });
             loop.runAll();
@@ -321,7 +321,7 @@ final class MigrationTest {
                     if (!over
                             && migration.copied().isDone()
                             && !migration.copied().isCompletedExceptionally()) {
-                        migration.goOver(() -> {}).join();
+                        migration.cutOver(() -> {}).join();
                         over = true;
                     }
                     if (i % 100 == 0) {

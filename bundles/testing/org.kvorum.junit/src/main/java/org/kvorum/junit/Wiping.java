@@ -20,7 +20,7 @@ final class Wiping {
         var done = new ArrayList<CompletableFuture<?>>();
         // a linearizable read first, so that no lease is missed
         member.linearizableRead().join();
-        for (long lease : member.leases().leases()) {
+        for (long lease : member.leases().lessor().leases()) {
             done.add(propose(member, new LeaseRevokeRequest(lease)));
         }
         done.add(propose(member, new DeleteRangeRequest(ZERO, ZERO, false)));

@@ -5,7 +5,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
@@ -120,7 +120,7 @@ public final class KvorumServer implements AutoCloseable {
                 .thenRunAsync(() -> {}, loop)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        ready.completeExceptionally(KvorumException.of(unwrapped(failure)));
+                        ready.completeExceptionally(KvorumException.of(Futures.unwrap(failure)));
                     } else {
                         ready.complete(this);
                     }
@@ -168,21 +168,12 @@ public final class KvorumServer implements AutoCloseable {
                     e);
         } catch (ExecutionException e) {
             close();
-            throw KvorumException.of(unwrapped(e));
+            throw KvorumException.of(Futures.unwrap(e));
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
             throw new KvorumException("interrupted while the server was starting", e);
         }
-    }
-
-    private static Throwable unwrapped(Throwable failure) {
-        var cause = failure;
-        while ((cause instanceof ExecutionException || cause instanceof CompletionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     /**

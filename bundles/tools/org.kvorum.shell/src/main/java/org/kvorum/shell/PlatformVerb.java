@@ -65,7 +65,8 @@ final class PlatformVerb {
     }
 
     private void member(MemberSettings settings, Optional<Member> member) {
-        var engine = member.map(running -> running.storage().engine()).orElseGet(() -> engineOfData(settings));
+        var engine =
+                member.map(running -> running.maintenance().storage().engine()).orElseGet(() -> engineOfData(settings));
         var mode = settings.get(Setting.DISCOVERY_MODE);
         boolean hasEngine = services(StorageEngine.class, null).stream()
                 .anyMatch(service -> engine.equals(service.getProperty(StorageEngine.NAME)));

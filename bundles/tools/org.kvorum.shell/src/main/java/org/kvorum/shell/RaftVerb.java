@@ -29,7 +29,7 @@ final class RaftVerb {
     }
 
     private static Rows state(Member member) {
-        var status = Answers.of(member.raft());
+        var status = Answers.of(member.diagnostics().raft());
         return new Rows("raft", "value")
                 .add("id", hex(status.id()))
                 .add("role", status.softState().role().name().toLowerCase(Locale.ROOT))
@@ -46,14 +46,15 @@ final class RaftVerb {
     }
 
     private static Rows progress(Member member) {
-        var status = Answers.of(member.raft());
+        var status = Answers.of(member.diagnostics().raft());
         if (status.peers().isEmpty()) {
             throw new ShellException("only the leader knows the progress of its peers; the leader is "
                     + (status.softState().leader() == 0
                             ? "unknown"
                             : hex(status.softState().leader())));
         }
-        Map<Long, String> names = member.members().stream().collect(Collectors.toMap(MemberInfo::id, MemberInfo::name));
+        Map<Long, String> names =
+                member.cluster().members().stream().collect(Collectors.toMap(MemberInfo::id, MemberInfo::name));
         var rows = new Rows("member", "name", "match", "next", "behind", "mode", "active", "learner", "inflight");
         status.peers()
                 .forEach((id, peer) -> rows.add(
@@ -71,10 +72,10 @@ final class RaftVerb {
 
     private static Rows log(Member member, Arguments words) {
         int count = (int) Math.max(1, Math.min(words.number("--count", COUNT), 10_000));
-        long last = Answers.of(member.raft()).lastIndex();
+        long last = Answers.of(member.diagnostics().raft()).lastIndex();
         long from = words.number("--from", Math.max(1, last - count + 1));
         var rows = new Rows("index", "term", "type", "bytes", "request");
-        Answers.of(member.raftLog(from, count, Caller.process()))
+        Answers.of(member.diagnostics().raftLog(from, count, Caller.process()))
                 .forEach(entry -> rows.add(
                         entry.index(),
                         entry.term(),

@@ -19,7 +19,9 @@ final class StorageVerb {
             case "status" -> status(member);
             case "list" -> list(member);
             case "switch" -> {
-                Answers.of(member.switchEngine(words.last("the name of an engine"), Caller.process()), SWITCH_SECONDS);
+                Answers.of(
+                        member.maintenance().switchEngine(words.last("the name of an engine"), Caller.process()),
+                        SWITCH_SECONDS);
                 yield status(member);
             }
             default -> throw new ShellException(ShellHelp.misused("storage"));
@@ -27,7 +29,7 @@ final class StorageVerb {
     }
 
     private static Rows status(Member member) {
-        var state = member.storage();
+        var state = member.maintenance().storage();
         var progress = state.progress()
                 .map(run -> String.format(
                         Locale.ROOT,
@@ -46,7 +48,7 @@ final class StorageVerb {
     }
 
     private static Rows list(Member member) {
-        var state = member.storage();
+        var state = member.maintenance().storage();
         var rows = new Rows("engine", "in use");
         state.engines().forEach(engine -> rows.add(engine, engine.equals(state.engine())));
         return rows;

@@ -83,10 +83,10 @@ final class TopVerb {
         text.append(String.format(
                 Locale.ROOT,
                 "keys %d  db %d MiB (%d in use)  watchers %d  cpu %.0f %%  requests/s %.0f%n",
-                member.store().keys(),
+                member.keys().store().keys(),
                 status.dbSizeBytes() / MIB,
                 status.dbSizeInUseBytes() / MIB,
-                member.watches().counts().watchers(),
+                member.keys().watches().counts().watchers(),
                 cpu,
                 rates.values().stream().mapToDouble(Double::doubleValue).sum()));
         var rows = new Rows("method", "per second");
@@ -146,7 +146,7 @@ final class TopVerb {
         double used = 100 * (cpu - cpuSeconds) / seconds;
         handled = counts;
         countedBefore = counted;
-        counted = member.usage();
+        counted = member.diagnostics().usage();
         cpuSeconds = cpu;
         taken = now;
         return used;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.cli.Commands;
 import org.kvorum.config.MemberDefinitions;
@@ -45,8 +46,8 @@ final class CandidatesTest {
         var state = new StorageState("xodus", List.of("xodus", "memory"), true, 0, 0, 0, Optional.empty());
         var member = (Member) Proxy.newProxyInstance(
                 Member.class.getClassLoader(),
-                new Class<?>[] {Member.class},
-                (self, method, arguments) -> method.getName().equals("storage") ? state : null);
+                new Class<?>[] {Member.class, MemberMaintenance.class},
+                (self, method, arguments) -> method.getName().equals("storage") ? state : self);
         targets.addMember(member, Map.of(Member.NAME, "m"));
         assertThat(candidates.after(List.of("storage", "switch"), "")).containsExactly("memory", "xodus");
     }

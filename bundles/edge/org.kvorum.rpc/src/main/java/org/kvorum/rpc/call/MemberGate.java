@@ -178,12 +178,12 @@ public final class MemberGate implements CallGate, AutoCloseable {
 
     @Override
     public boolean needsCredentials() {
-        return member.auth().isEnabled();
+        return member.users().auth().isEnabled();
     }
 
     @Override
     public Caller identify(RpcContext context, @Nullable String commonName) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         if (!auth.isEnabled()) {
             return Caller.unknown();
         }
@@ -228,7 +228,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private @Nullable CompletableFuture<Void> login(RpcContext context) {
-        var auth = member.auth();
+        var auth = member.users().auth();
         if (!auth.isEnabled()) {
             return null;
         }

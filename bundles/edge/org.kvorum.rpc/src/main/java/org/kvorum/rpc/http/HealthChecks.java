@@ -42,7 +42,7 @@ final class HealthChecks {
         var query = exchange.query();
         boolean serializable = query.getOrDefault("serializable", List.of()).contains("true");
         var excluded = query.getOrDefault("exclude", List.of());
-        var alarm = member.alarms(0).stream()
+        var alarm = member.maintenance().alarms(0).stream()
                 .map(HealthChecks::alarmName)
                 .filter(name -> !excluded.contains(name))
                 .findFirst();

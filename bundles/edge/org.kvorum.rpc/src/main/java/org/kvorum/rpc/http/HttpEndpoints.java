@@ -142,7 +142,7 @@ public final class HttpEndpoints {
      */
     private boolean refusesCertificate(HttpExchange exchange) {
         boolean named = usersFromCertificates
-                && member.auth().isEnabled()
+                && member.users().auth().isEnabled()
                 && exchange.session().flatMap(CertificateNames::commonName).isPresent();
         if (named) {
             exchange.text(

@@ -4,7 +4,7 @@ package org.kvorum.rpc.http;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
@@ -33,7 +33,7 @@ final class PageBody {
                     .thenAccept(response -> answer(request.exchange(), response))
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
-                            fail(request.exchange(), RpcException.unwrap(failure));
+                            fail(request.exchange(), Futures.unwrap(failure));
                         }
                     });
         } catch (RuntimeException failure) {

@@ -68,14 +68,16 @@ public final class AuthService implements RpcService {
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         Calls.answer(member.linearizableRead(), reply, read -> begin().bool(
-                        2, member.auth().isEnabled())
-                .varint(3, member.auth().revision())
+                        2, member.users().auth().isEnabled())
+                .varint(3, member.users().auth().revision())
                 .toBytes());
     }
 
     private void authenticate(RpcContext context, Bytes message, UnaryReply reply) {
         Calls.answer(
-                member.authenticate(WireReader.findText(1, message), WireReader.findText(2, message), context.caller()),
+                member.users()
+                        .authenticate(
+                                WireReader.findText(1, message), WireReader.findText(2, message), context.caller()),
                 reply,
                 token -> begin().string(2, token).toBytes());
     }
@@ -97,10 +99,11 @@ public final class AuthService implements RpcService {
         answer(
                 request.noPassword()
                         ? propose(new AuthCommand.UserAdd(request.name(), true, ""), context)
-                        : member.proposeWithPassword(
-                                WireReader.findText(2, message),
-                                hash -> new AuthCommand.UserAdd(request.name(), false, hash),
-                                context.caller()),
+                        : member.users()
+                                .proposeWithPassword(
+                                        WireReader.findText(2, message),
+                                        hash -> new AuthCommand.UserAdd(request.name(), false, hash),
+                                        context.caller()),
                 reply);
     }
 
@@ -111,10 +114,11 @@ public final class AuthService implements RpcService {
         answer(
                 password.isEmpty()
                         ? propose(request, context)
-                        : member.proposeWithPassword(
-                                password,
-                                hash -> new AuthCommand.UserChangePassword(request.name(), hash),
-                                context.caller()),
+                        : member.users()
+                                .proposeWithPassword(
+                                        password,
+                                        hash -> new AuthCommand.UserChangePassword(request.name(), hash),
+                                        context.caller()),
                 reply);
     }
 
@@ -137,22 +141,25 @@ public final class AuthService implements RpcService {
                 caller -> name.equals(caller.username()),
                 context,
                 reply,
-                () -> names(found(member.auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
+                () -> names(found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
     }
 
     private void users(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(member.auth().users()));
+        read(reply, () -> names(member.users().auth().users()));
     }
 
     /** Every user may see the permissions of its own roles. */
     private void role(RpcContext context, Bytes message, UnaryReply reply) {
         var name = WireReader.findText(1, message);
-        Predicate<Caller> own = caller ->
-                member.auth().rolesOf(caller.username()).orElse(List.of()).contains(name);
+        Predicate<Caller> own = caller -> member.users()
+                .auth()
+                .rolesOf(caller.username())
+                .orElse(List.of())
+                .contains(name);
         read(Method.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
             var out = begin();
-            found(member.auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
+            found(member.users().auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
                     .forEach(permission -> out.message(2, permission::writeTo));
             return out;
         });
@@ -160,7 +167,7 @@ public final class AuthService implements RpcService {
 
     private void roles(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(member.auth().roles()));
+        read(reply, () -> names(member.users().auth().roles()));
     }
 
     @FunctionalInterface
@@ -185,7 +192,7 @@ public final class AuthService implements RpcService {
     }
 
     private WireWriter names(List<String> names) {
-        var out = headers.begin(member.store().revision(), names.size() * NAME_BYTES);
+        var out = headers.begin(member.keys().store().revision(), names.size() * NAME_BYTES);
         names.forEach(name -> out.bytesPresent(2, Bytes.utf8(name)));
         return out;
     }
@@ -195,6 +202,6 @@ public final class AuthService implements RpcService {
     }
 
     private WireWriter begin() {
-        return headers.begin(member.store().revision(), 2 * NAME_BYTES);
+        return headers.begin(member.keys().store().revision(), 2 * NAME_BYTES);
     }
 }

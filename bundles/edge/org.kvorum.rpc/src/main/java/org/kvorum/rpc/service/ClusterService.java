@@ -61,16 +61,19 @@ public final class ClusterService implements RpcService {
             }
         }
         boolean asLearner = learner;
-        answer(reply, () -> member.addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()), change -> {
-            var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
-            change.member().ifPresent(added -> out.message(2, body -> write(body, added)));
-            return members(out, 3, change.members());
-        });
+        answer(
+                reply,
+                () -> member.cluster().addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()),
+                change -> {
+                    var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
+                    change.member().ifPresent(added -> out.message(2, body -> write(body, added)));
+                    return members(out, 3, change.members());
+                });
     }
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(1, message);
-        answer(reply, () -> member.removeMember(id, context.caller()), this::members);
+        answer(reply, () -> member.cluster().removeMember(id, context.caller()), this::members);
     }
 
     /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
@@ -88,13 +91,13 @@ public final class ClusterService implements RpcService {
         long changed = id;
         answer(
                 reply,
-                () -> member.updateMember(changed, MemberUrls.normalized(peerUrls), context.caller()),
+                () -> member.cluster().updateMember(changed, MemberUrls.normalized(peerUrls), context.caller()),
                 this::members);
     }
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(1, message);
-        answer(reply, () -> member.promoteMember(id, context.caller()), this::members);
+        answer(reply, () -> member.cluster().promoteMember(id, context.caller()), this::members);
     }
 
     private void list(RpcContext context, Bytes message, UnaryReply reply) {
@@ -102,7 +105,7 @@ public final class ClusterService implements RpcService {
         CompletableFuture<?> caughtUp =
                 linearizable ? member.linearizableRead() : CompletableFuture.completedFuture(Boolean.TRUE);
         Calls.answer(caughtUp, reply, done -> {
-            var members = member.members();
+            var members = member.cluster().members();
             return members(headers.begin(0, members.size() * MEMBER_BYTES), 2, members);
         });
     }

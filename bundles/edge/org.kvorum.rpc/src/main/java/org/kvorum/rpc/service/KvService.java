@@ -66,7 +66,7 @@ public final class KvService implements RpcService {
         var request = RangeRequest.decode(message);
         if (!Calls.refused(RequestChecks.range(request), reply)) {
             Calls.answer(
-                    member.range(request, context.caller()),
+                    member.keys().range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
                     result -> responses.range(rows(result)));
@@ -94,7 +94,7 @@ public final class KvService implements RpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!Calls.refused(checks.txn(request), reply)) {
-            Calls.answer(member.txn(request, context.caller()), reply, longResponses::of, this::written);
+            Calls.answer(member.keys().txn(request, context.caller()), reply, longResponses::of, this::written);
         }
     }
 

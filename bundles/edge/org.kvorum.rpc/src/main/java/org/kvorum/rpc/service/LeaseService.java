@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Access;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
@@ -95,8 +96,8 @@ public final class LeaseService implements RpcService {
                 default -> in.skip();
             }
         }
-        Calls.answer(member.leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
-            var out = headers.begin(member.store().revision(), 4 * LEASE_BYTES)
+        Calls.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
+            var out = headers.begin(member.keys().store().revision(), 4 * LEASE_BYTES)
                     .varint(2, lease.id())
                     .varint(3, lease.remainingSeconds())
                     .varint(4, lease.grantedTtlSeconds());
@@ -107,8 +108,8 @@ public final class LeaseService implements RpcService {
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.leaseIds(context.caller()), reply, ids -> {
-            var out = headers.begin(member.store().revision(), ids.size() * LEASE_BYTES);
+        Calls.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
+            var out = headers.begin(member.keys().store().revision(), ids.size() * LEASE_BYTES);
             for (long id : ids) {
                 out.message(2, lease -> lease.varint(1, id));
             }
@@ -209,8 +210,8 @@ public final class LeaseService implements RpcService {
             for (var next = takeNext(); next != null; next = takeNext()) {
                 long id = next;
                 // etcd fills the header first, so the revision may be older than the renewal
-                long revision = member.store().revision();
-                var renewal = member.renewLease(id, context.caller());
+                long revision = member.keys().store().revision();
+                var renewal = member.leases().renewLease(id, context.caller());
                 boolean atOnce = renewal.isDone();
                 var unused = renewal.whenComplete(Defects.logged((ttl, failure) -> {
                     renewed(id, revision, ttl, failure);
@@ -259,7 +260,7 @@ public final class LeaseService implements RpcService {
         }
 
         private static boolean isMissing(Throwable failure) {
-            return RpcException.unwrap(failure) instanceof RequestException refused
+            return Futures.unwrap(failure) instanceof RequestException refused
                     && refused.error() == ErrorCode.LEASE_NOT_FOUND;
         }
     }

@@ -69,7 +69,8 @@ public final class MaintenanceService implements RpcService {
             var nothing = member.admit(
                     Request.of(request),
                     caller,
-                    () -> CompletableFuture.completedFuture(member.store().revision()));
+                    () -> CompletableFuture.completedFuture(
+                            member.keys().store().revision()));
             Calls.answer(nothing, reply, headers::only);
         } else {
             Calls.answer(member.propose(request, caller), reply, result -> {
@@ -81,7 +82,9 @@ public final class MaintenanceService implements RpcService {
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
         Calls.answer(
-                member.moveLeader(WireReader.findNumber(1, message), context.caller()), reply, done -> Bytes.EMPTY);
+                member.maintenance().moveLeader(WireReader.findNumber(1, message), context.caller()),
+                reply,
+                done -> Bytes.EMPTY);
     }
 
     private void downgrade(RpcContext context, Bytes message, UnaryReply reply) {
@@ -101,8 +104,10 @@ public final class MaintenanceService implements RpcService {
             return;
         }
         Calls.answer(
-                member.downgrade(actions[action], target, context.caller()), reply, clusterVersion -> headers.begin(
-                                member.store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
+                member.maintenance().downgrade(actions[action], target, context.caller()),
+                reply,
+                clusterVersion -> headers.begin(
+                                member.keys().store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
                         .string(2, majorMinor(clusterVersion))
                         .toBytes());
     }
@@ -142,7 +147,7 @@ public final class MaintenanceService implements RpcService {
                 .string(11, status.storageVersion())
                 .varint(12, status.quotaBytes())
                 .message(13, downgrade -> {
-                    var target = member.downgradeTarget();
+                    var target = member.maintenance().downgradeTarget();
                     downgrade.bool(1, !target.isEmpty()).string(2, target);
                 })
                 .toBytes());
@@ -160,20 +165,20 @@ public final class MaintenanceService implements RpcService {
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.defragment(context.caller()), reply, done -> Bytes.EMPTY);
+        Calls.answer(member.maintenance().defragment(context.caller()), reply, done -> Bytes.EMPTY);
     }
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.offload(() -> member.store().hash()), reply, hash -> headers.begin(
-                        member.store().revision(), ALARM_BYTES)
+        Calls.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> headers.begin(
+                        member.keys().store().revision(), ALARM_BYTES)
                 .varint(2, Integer.toUnsignedLong(hash))
                 .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {
         long revision = WireReader.findNumber(1, message);
-        Calls.answer(member.offload(() -> member.store().hashKv(revision)), reply, this::hashKv);
+        Calls.answer(member.offload(() -> member.keys().store().hashKv(revision)), reply, this::hashKv);
     }
 
     private Bytes hashKv(KvHash hash) {

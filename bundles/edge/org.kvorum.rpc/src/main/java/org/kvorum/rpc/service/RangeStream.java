@@ -65,11 +65,11 @@ final class RangeStream implements RequestStream {
             return;
         }
         if (request.countOnly()) {
-            take(request, member.range(request, context.caller()));
+            take(request, member.keys().range(request, context.caller()));
             return;
         }
         chunkKeys = limited(request, FIRST_KEYS);
-        var first = member.range(part(request, request.key(), request.revision(), false), context.caller());
+        var first = member.keys().range(part(request, request.key(), request.revision(), false), context.caller());
         // The limits are for the whole read. The first chunk comes before, because it waits for the latest permissions.
         take(request, first.thenCompose(rows -> member.admit(Request.of(request), context.caller(), () -> first)));
     }
@@ -149,7 +149,7 @@ final class RangeStream implements RequestStream {
     }
 
     private void read(RangeRequest part) {
-        take(whole(), member.range(part, context.caller()));
+        take(whole(), member.keys().range(part, context.caller()));
     }
 
     private synchronized RangeRequest whole() {

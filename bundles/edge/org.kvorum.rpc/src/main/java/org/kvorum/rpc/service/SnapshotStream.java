@@ -60,7 +60,7 @@ final class SnapshotStream implements RequestStream {
             out.fail(RpcException.of(e));
             return;
         }
-        var unused = member.snapshot(context.caller()).whenComplete(Defects.logged((opened, failure) -> {
+        var unused = member.maintenance().snapshot(context.caller()).whenComplete(Defects.logged((opened, failure) -> {
             if (failure != null) {
                 out.fail(RpcException.of(failure));
             } else {

@@ -46,7 +46,8 @@ public final class WatchService implements RpcService {
     }
 
     private RequestStream open(RpcContext context, ResponseStream responses) {
-        return new Requests(context, member.watches().open(new Sink(context, headers, responses, times)), responses);
+        return new Requests(
+                context, member.keys().watches().open(new Sink(context, headers, responses, times)), responses);
     }
 
     /** Passes the requests of a stream to the hub. */

@@ -33,11 +33,18 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
+import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.StorageState;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
@@ -56,7 +63,8 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /** A fake member, the only one of its cluster. */
-public final class FakeMember implements Member {
+public final class FakeMember
+        implements Member, MemberKeys, MemberLeases, MemberCluster, MemberMaintenance, MemberUsers {
     /** Its id, large enough to be negative as a signed number. */
     public static final long ID = 0x8e9e05c52164694dL;
 
@@ -318,7 +326,47 @@ public final class FakeMember implements Member {
     }
 
     @Override
-    public Lessor leases() {
+    public MemberKeys keys() {
+        return this;
+    }
+
+    @Override
+    public MemberLeases leases() {
+        return this;
+    }
+
+    @Override
+    public MemberCluster cluster() {
+        return this;
+    }
+
+    @Override
+    public MemberMaintenance maintenance() {
+        return this;
+    }
+
+    @Override
+    public MemberUsers users() {
+        return this;
+    }
+
+    @Override
+    public MemberDiagnostics diagnostics() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StorageState storage() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> switchEngine(String engine, Caller caller) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Lessor lessor() {
         return partly(Lessor.class, (method, arguments) -> switch (method) {
             case "leases" -> leaseIds();
             case "lookup" -> leases.containsKey((Long) arguments[0]) ? Optional.of("a lease") : Optional.empty();

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.MemberSettings;
@@ -19,7 +20,6 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.server.auth.Permissions;
@@ -164,7 +164,7 @@ public final class Admission implements AutoCloseable {
             if (failure == null) {
                 later.complete(result);
             } else {
-                later.completeExceptionally(RpcException.unwrap(failure));
+                later.completeExceptionally(Futures.unwrap(failure));
             }
         });
         return later;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
@@ -145,7 +146,7 @@ final class AuditLog implements AutoCloseable {
 
         /** Writes the line, if the policy includes it or the request was denied. */
         void end(@Nullable Object answer, @Nullable Throwable thrown) {
-            var failure = thrown == null ? refusalIn(answer) : RpcException.unwrap(thrown);
+            var failure = thrown == null ? refusalIn(answer) : Futures.unwrap(thrown);
             var code = failure instanceof RequestException refused ? refused.error() : null;
             boolean denied = code != null && DENIALS.contains(code);
             if (!included && !denied) {

@@ -164,7 +164,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private String engineInUse() {
         synchronized (lock) {
-            return started == null ? inUse : started.member().storage().engine();
+            return started == null
+                    ? inUse
+                    : started.member().maintenance().storage().engine();
         }
     }
 

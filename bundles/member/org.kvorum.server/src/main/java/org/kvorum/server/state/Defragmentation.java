@@ -4,7 +4,7 @@ package org.kvorum.server.state;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.storage.Backend;
 import org.slf4j.Logger;
@@ -43,7 +43,7 @@ public final class Defragmentation {
                 })
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                        var cause = Futures.unwrap(failure);
                         LOG.atWarn()
                                 .addKeyValue("error", String.valueOf(cause == null ? failure : cause.getMessage()))
                                 .log("failed to defragment");

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.api.storage.Backend;
@@ -275,12 +275,12 @@ public final class EngineSwitch {
      */
     private void secure(Run begun, EngineStores target, Backend.Migration migration) {
         var secured = begun.engine.durable() ? backend.commit() : snapshots.takeNow();
-        then(secured, begun, target, () -> goOver(begun, target, migration));
+        then(secured, begun, target, () -> cutOver(begun, target, migration));
     }
 
-    private void goOver(Run begun, EngineStores target, Backend.Migration migration) {
+    private void cutOver(Run begun, EngineStores target, Backend.Migration migration) {
         var old = files.stores();
-        var over = migration.goOver(() -> {
+        var over = migration.cutOver(() -> {
             record.write(begun.engine.name());
             files.use(target);
         });
@@ -319,7 +319,7 @@ public final class EngineSwitch {
             if (error == null) {
                 next.run();
             } else {
-                failed(begun, target, error instanceof CompletionException ? error.getCause() : error);
+                failed(begun, target, Futures.unwrap(error));
             }
         }));
     }

@@ -78,7 +78,7 @@ public final class SnapshotInstaller {
         synchronized (this) {
             if (!closed) {
                 filled = successor;
-                loops.apply().execute(() -> goOver(snapshot, successor, index, installed));
+                loops.apply().execute(() -> cutOver(snapshot, successor, index, installed));
                 return;
             }
         }
@@ -101,7 +101,7 @@ public final class SnapshotInstaller {
         }
     }
 
-    private void goOver(
+    private void cutOver(
             Snapshot snapshot,
             Backend.Successor successor,
             KvStore.Successor index,

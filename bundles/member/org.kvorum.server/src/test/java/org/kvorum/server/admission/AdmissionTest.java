@@ -23,9 +23,9 @@ final class AdmissionTest extends Guarded {
     @Test
     void aNewPasswordEndsOlderLoginsForEveryMethod() throws Exception {
         start();
-        var root = Caller.user("root", member.auth().revision(), "");
+        var root = Caller.user("root", member.users().auth().revision(), "");
         var signed = new Request(Method.SNAPSHOT, List.of(), () -> "");
-        var permissions = new Permissions(member.auth(), member.leases());
+        var permissions = new Permissions(member.users().auth(), member.leases().lessor());
 
         change(new AuthCommand.RoleAdd("unrelated"));
         assertThat(permissions.check(signed, root)).as("as in etcd").isNull();
@@ -36,8 +36,8 @@ final class AdmissionTest extends Guarded {
                         .isEqualTo(ErrorCode.AUTH_OLD_REVISION));
 
         member = restarted();
-        assertThat(member.auth().checkLogin(root)).isEqualTo(ErrorCode.AUTH_OLD_REVISION);
-        assertThat(member.auth().checkLogin(as("root"))).isNull();
+        assertThat(member.users().auth().checkLogin(root)).isEqualTo(ErrorCode.AUTH_OLD_REVISION);
+        assertThat(member.users().auth().checkLogin(as("root"))).isNull();
     }
 
     private Member restarted() throws Exception {
@@ -48,12 +48,12 @@ final class AdmissionTest extends Guarded {
     @Test
     void aCertificateWithoutANameIsAUserWithoutPermissions() throws Exception {
         start();
-        var nameless = Caller.user("", member.auth().revision(), "");
+        var nameless = Caller.user("", member.users().auth().revision(), "");
 
-        assertThat(error(member.range(read("/"), nameless))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
+        assertThat(error(member.keys().range(read("/"), nameless))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
         assertThat(error(member.propose(put("/a", 1), nameless))).isEqualTo(ErrorCode.PERMISSION_DENIED.text());
-        assertThat(error(member.defragment(nameless))).isEqualTo(ErrorCode.USER_EMPTY.text());
-        assertThat(error(member.leaseIds(nameless))).isEmpty();
+        assertThat(error(member.maintenance().defragment(nameless))).isEqualTo(ErrorCode.USER_EMPTY.text());
+        assertThat(error(member.leases().leaseIds(nameless))).isEmpty();
     }
 
     /** The check before the proposal must not refuse for users and roles that are out of date. */
@@ -61,10 +61,10 @@ final class AdmissionTest extends Guarded {
     void aMemberThatIsBehindCatchesUpBeforeItRefuses() throws Exception {
         start();
         var caughtUp = new CompletableFuture<Void>();
-        var permissions = new Permissions(member.auth(), member.leases());
+        var permissions = new Permissions(member.users().auth(), member.leases().lessor());
         try (var admission = new Admission(
                 permissions,
-                member.store(),
+                member.keys().store(),
                 () -> caughtUp,
                 cluster.config("m", "new"),
                 new SystemEnvironment(),
@@ -74,7 +74,8 @@ final class AdmissionTest extends Guarded {
             assertThat(answer).isNotDone();
             caughtUp.complete(null);
 
-            assertThat(get(answer).authRevision()).isEqualTo(member.auth().revision());
+            assertThat(get(answer).authRevision())
+                    .isEqualTo(member.users().auth().revision());
         }
     }
 }

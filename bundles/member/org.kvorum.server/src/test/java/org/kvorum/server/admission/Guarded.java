@@ -72,7 +72,7 @@ abstract class Guarded {
 
     /** Returns a user in a new call; a stranger for the empty name. */
     Caller as(String user) {
-        return member.auth().identify("", user).in(new Call("test/Call", false, "", () -> REMOTE));
+        return member.users().auth().identify("", user).in(new Call("test/Call", false, "", () -> REMOTE));
     }
 
     /** Returns the text of the error; empty if the request succeeds. */
@@ -83,9 +83,12 @@ abstract class Guarded {
 
     String send(String user, Command command) throws Exception {
         if (command instanceof RangeRequest range) {
-            return error(member.range(range, as(user)));
+            return error(member.keys().range(range, as(user)));
         }
-        return error(command instanceof TxnRequest txn ? member.txn(txn, as(user)) : member.propose(command, as(user)));
+        return error(
+                command instanceof TxnRequest txn
+                        ? member.keys().txn(txn, as(user))
+                        : member.propose(command, as(user)));
     }
 
     static KeyRange prefix(String prefix) {

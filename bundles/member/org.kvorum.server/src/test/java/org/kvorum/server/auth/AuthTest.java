@@ -71,7 +71,8 @@ final class AuthTest {
     }
 
     private static void addUser(Member member, String name, String role) throws Exception {
-        get(member.proposeWithPassword(name, hash -> new AuthCommand.UserAdd(name, false, hash), Caller.process()));
+        get(member.users()
+                .proposeWithPassword(name, hash -> new AuthCommand.UserAdd(name, false, hash), Caller.process()));
         change(member, new AuthCommand.UserGrantRole(name, role));
     }
 
@@ -84,7 +85,7 @@ final class AuthTest {
     }
 
     private static Caller logIn(Member member, String name) throws Exception {
-        return member.auth().identify(get(member.authenticate(name, name, Caller.process())), "");
+        return member.users().auth().identify(get(member.users().authenticate(name, name, Caller.process())), "");
     }
 
     private static void assertRefused(ErrorCode error, CompletableFuture<?> answer) {
@@ -109,17 +110,17 @@ final class AuthTest {
         var member = cluster.member("m");
         var alice = logIn(member, "alice");
         get(propose(member, write("a2", 0, true), alice));
-        get(member.range(read("a", "b"), alice));
+        get(member.keys().range(read("a", "b"), alice));
 
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(member, write("b1", 0, false), alice));
-        assertRefused(ErrorCode.PERMISSION_DENIED, member.range(read("b1", ""), alice));
-        assertRefused(ErrorCode.PERMISSION_DENIED, member.range(RangeRequest.of(Bytes.utf8("a"), OPEN), alice));
+        assertRefused(ErrorCode.PERMISSION_DENIED, member.keys().range(read("b1", ""), alice));
+        assertRefused(ErrorCode.PERMISSION_DENIED, member.keys().range(RangeRequest.of(Bytes.utf8("a"), OPEN), alice));
         assertRefused(
                 ErrorCode.PERMISSION_DENIED,
                 propose(member, new DeleteRangeRequest(Bytes.utf8("a"), OPEN, false), alice));
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(member, new AuthCommand.UserDelete("alice"), alice));
         assertRefused(ErrorCode.USER_EMPTY, propose(member, write("a1", 0, false), Caller.unknown()));
-        assertRefused(ErrorCode.USER_EMPTY, member.range(read("a1", ""), Caller.unknown()));
+        assertRefused(ErrorCode.USER_EMPTY, member.keys().range(read("a1", ""), Caller.unknown()));
         assertRefused(ErrorCode.INVALID_AUTH_TOKEN, propose(member, write("a1", 0, false), Caller.rejected()));
         assertThat(LocalCluster.keys(member)).isEqualTo(3);
     }
@@ -134,7 +135,7 @@ final class AuthTest {
                 ErrorCode.REQUEST_TOO_LARGE,
                 propose(member, new AuthCommand.UserAdd(name, true, ""), Caller.process()));
         assertRefused(ErrorCode.REQUEST_TOO_LARGE, propose(member, new AuthCommand.RoleAdd(name), Caller.process()));
-        assertThat(get(member.raftLog(1, 1000, Caller.process())))
+        assertThat(get(member.diagnostics().raftLog(1, 1000, Caller.process())))
                 .allMatch(entry -> entry.data().length() < name.length());
     }
 
@@ -161,7 +162,7 @@ final class AuthTest {
     }
 
     private static CompletableFuture<?> txn(Member member, TxnRequest request, Caller caller) {
-        return member.txn(request, caller);
+        return member.keys().txn(request, caller);
     }
 
     @Test
@@ -175,16 +176,16 @@ final class AuthTest {
         get(propose(member, write("a1", 1, false), alice));
         get(propose(member, write("b1", 2, false), Caller.process()));
 
-        assertThat(get(member.renewLease(1, alice))).isEqualTo(600);
-        assertThat(get(member.leaseTimeToLive(1, true, alice)).keys()).hasSize(1);
-        assertRefused(ErrorCode.PERMISSION_DENIED, member.renewLease(2, alice));
-        assertRefused(ErrorCode.PERMISSION_DENIED, member.leaseTimeToLive(2, true, alice));
-        assertRefused(ErrorCode.PERMISSION_DENIED, member.leaseIds(alice));
+        assertThat(get(member.leases().renewLease(1, alice))).isEqualTo(600);
+        assertThat(get(member.leases().leaseTimeToLive(1, true, alice)).keys()).hasSize(1);
+        assertRefused(ErrorCode.PERMISSION_DENIED, member.leases().renewLease(2, alice));
+        assertRefused(ErrorCode.PERMISSION_DENIED, member.leases().leaseTimeToLive(2, true, alice));
+        assertRefused(ErrorCode.PERMISSION_DENIED, member.leases().leaseIds(alice));
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(member, write("a1", 2, false), alice));
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(member, new LeaseRevokeRequest(2), alice));
-        assertRefused(ErrorCode.USER_EMPTY, member.renewLease(1, Caller.unknown()));
+        assertRefused(ErrorCode.USER_EMPTY, member.leases().renewLease(1, Caller.unknown()));
         get(propose(member, new LeaseRevokeRequest(1), alice));
-        assertThat(get(member.leaseIds(logIn(member, "root")))).containsExactly(2L);
+        assertThat(get(member.leases().leaseIds(logIn(member, "root")))).containsExactly(2L);
     }
 
     @Test
@@ -194,7 +195,7 @@ final class AuthTest {
         get(propose(member, new LeaseGrantRequest(2, 5), Caller.process()));
         get(propose(member, write("a9", 5, false), Caller.process()));
         LocalCluster.awaitKeys(member, 2);
-        await(() -> member.leases().leases().isEmpty());
+        await(() -> member.leases().lessor().leases().isEmpty());
     }
 
     @Test
@@ -202,7 +203,7 @@ final class AuthTest {
         begin("m");
         var member = cluster.member("m");
         var messages = new CopyOnWriteArrayList<WatchMessage>();
-        var stream = member.watches().open(new WatchSink() {
+        var stream = member.keys().watches().open(new WatchSink() {
             @Override
             public boolean isReady() {
                 return true;
@@ -249,25 +250,26 @@ final class AuthTest {
         begin("a", "b", "c");
         var leader = cluster.leader();
         var follower = cluster.follower();
-        var token = get(follower.authenticate("alice", "alice", Caller.process()));
+        var token = get(follower.users().authenticate("alice", "alice", Caller.process()));
         get(leader.linearizableRead());
-        var alice = leader.auth().identify(token, "");
+        var alice = leader.users().auth().identify(token, "");
         assertThat(alice.username()).isEqualTo("alice");
         get(propose(follower, write("a5", 0, false), alice));
         assertRefused(ErrorCode.PERMISSION_DENIED, propose(follower, write("b5", 0, false), alice));
-        assertRefused(ErrorCode.AUTH_FAILED, follower.authenticate("alice", "bob", Caller.process()));
+        assertRefused(ErrorCode.AUTH_FAILED, follower.users().authenticate("alice", "bob", Caller.process()));
         await(() -> cluster.members().stream()
-                        .map(member -> member.auth().revision())
+                        .map(member -> member.users().auth().revision())
                         .distinct()
                         .count()
                 == 1);
 
-        get(leader.proposeWithPassword(
-                "new", hash -> new AuthCommand.UserChangePassword("alice", hash), Caller.process()));
+        get(leader.users()
+                .proposeWithPassword(
+                        "new", hash -> new AuthCommand.UserChangePassword("alice", hash), Caller.process()));
         get(follower.linearizableRead());
-        assertThat(follower.auth().identify(token, "").kind()).isEqualTo(Caller.Kind.REJECTED);
+        assertThat(follower.users().auth().identify(token, "").kind()).isEqualTo(Caller.Kind.REJECTED);
         assertRefused(ErrorCode.INVALID_AUTH_TOKEN, propose(follower, write("a5", 0, false), alice));
-        get(follower.authenticate("alice", "new", Caller.process()));
+        get(follower.users().authenticate("alice", "new", Caller.process()));
     }
 
     @Test
@@ -281,8 +283,8 @@ final class AuthTest {
         cluster.stop(name);
         change(cluster.leader(), new AuthCommand.UserDelete("alice"));
         var again = cluster.restart(name);
-        await(() -> again.auth().users().equals(List.of("root")));
-        assertThat(again.auth().isEnabled()).isTrue();
+        await(() -> again.users().auth().users().equals(List.of("root")));
+        assertThat(again.users().auth().isEnabled()).isTrue();
     }
 
     @Test
@@ -291,8 +293,11 @@ final class AuthTest {
         var member = cluster.member("m");
         assertRefused(
                 ErrorCode.PASSWORD_TOO_LONG,
-                member.proposeWithPassword(
-                        "0".repeat(73), hash -> new AuthCommand.UserAdd("long", false, hash), Caller.process()));
-        assertRefused(ErrorCode.AUTH_FAILED, member.authenticate("nobody", "", Caller.process()));
+                member.users()
+                        .proposeWithPassword(
+                                "0".repeat(73),
+                                hash -> new AuthCommand.UserAdd("long", false, hash),
+                                Caller.process()));
+        assertRefused(ErrorCode.AUTH_FAILED, member.users().authenticate("nobody", "", Caller.process()));
     }
 }

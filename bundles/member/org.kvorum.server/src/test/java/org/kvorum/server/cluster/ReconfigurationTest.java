@@ -49,31 +49,33 @@ class ReconfigurationTest {
         cluster().found("a", "b");
         put(cluster.leader(), "k", "v");
 
-        var added = get(cluster.follower().addMember(List.of(cluster.url("c")), true, Caller.process()));
+        var added = get(cluster.follower().cluster().addMember(List.of(cluster.url("c")), true, Caller.process()));
         long id = added.member().orElseThrow().id();
         assertThat(added.members()).hasSize(3);
-        assertRefused(ErrorCode.LEARNER_NOT_READY, cluster.leader().promoteMember(id, Caller.process()));
-        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(id, Caller.process()));
+        assertRefused(ErrorCode.LEARNER_NOT_READY, cluster.leader().cluster().promoteMember(id, Caller.process()));
+        assertRefused(
+                ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().maintenance().moveLeader(id, Caller.process()));
 
         var joined = cluster.join("c");
-        await(() -> cluster.leader().members().stream()
+        await(() -> cluster.leader().cluster().members().stream()
                 .anyMatch(member -> member.name().equals("c")));
         assertThat(joined.memberId()).isEqualTo(id);
         assertThat(joined.status().learner()).isTrue();
         assertThat(keys(joined)).isOne();
         var promoted = promote(cluster.follower(), id);
         assertThat(promoted.member().map(MemberInfo::learner)).contains(false);
-        assertRefused(ErrorCode.MEMBER_NOT_LEARNER, cluster.member("a").promoteMember(id, Caller.process()));
+        assertRefused(
+                ErrorCode.MEMBER_NOT_LEARNER, cluster.member("a").cluster().promoteMember(id, Caller.process()));
 
-        get(cluster.leader().moveLeader(id, Caller.process()));
+        get(cluster.leader().maintenance().moveLeader(id, Caller.process()));
         assertThat(cluster.leader().memberId()).isEqualTo(id);
         put(cluster.member("a"), "k2", "v");
 
-        get(cluster.member("a").removeMember(id, Caller.process()));
+        get(cluster.member("a").cluster().removeMember(id, Caller.process()));
         assertThat(get(cluster.node("c").ended())).isInstanceOf(RemovedException.class);
         cluster.forget("c");
         put(cluster.leader(), "k3", "v");
-        assertThat(cluster.leader().members()).hasSize(2);
+        assertThat(cluster.leader().cluster().members()).hasSize(2);
     }
 
     @Test
@@ -81,13 +83,13 @@ class ReconfigurationTest {
         cluster().found("a", "b", "c");
         long dead = cluster.member("c").memberId();
         cluster.forget("c");
-        get(cluster.leader().removeMember(dead, Caller.process()));
+        get(cluster.leader().cluster().removeMember(dead, Caller.process()));
 
-        get(cluster.leader().addMember(List.of(cluster.url("d")), false, Caller.process()));
+        get(cluster.leader().cluster().addMember(List.of(cluster.url("d")), false, Caller.process()));
         var joined = cluster.join("d");
         put(joined, "k", "v");
 
-        assertThat(joined.members()).extracting(MemberInfo::name).containsExactlyInAnyOrder("a", "b", "d");
+        assertThat(joined.cluster().members()).extracting(MemberInfo::name).containsExactlyInAnyOrder("a", "b", "d");
     }
 
     @Test
@@ -95,15 +97,15 @@ class ReconfigurationTest {
         cluster().with("max-learners", "9").found("a");
         var member = cluster.leader();
         var changes = List.of(
-                member.addMember(List.of("http://127.0.0.1:1"), true, Caller.process()),
-                member.addMember(List.of("http://127.0.0.1:2"), true, Caller.process()),
-                member.addMember(List.of("http://127.0.0.1:3"), true, Caller.process()));
+                member.cluster().addMember(List.of("http://127.0.0.1:1"), true, Caller.process()),
+                member.cluster().addMember(List.of("http://127.0.0.1:2"), true, Caller.process()),
+                member.cluster().addMember(List.of("http://127.0.0.1:3"), true, Caller.process()));
 
         for (var change : changes) {
             get(change);
         }
 
-        assertThat(member.members()).hasSize(4);
+        assertThat(member.cluster().members()).hasSize(4);
     }
 
     @Test
@@ -112,11 +114,11 @@ class ReconfigurationTest {
         var member = cluster.follower();
 
         for (int port = 1; port <= 10; port++) {
-            var added = get(member.addMember(List.of("http://127.0.0.1:" + port), true, Caller.process()));
-            get(member.removeMember(added.member().orElseThrow().id(), Caller.process()));
+            var added = get(member.cluster().addMember(List.of("http://127.0.0.1:" + port), true, Caller.process()));
+            get(member.cluster().removeMember(added.member().orElseThrow().id(), Caller.process()));
         }
 
-        assertThat(member.members()).hasSize(2);
+        assertThat(member.cluster().members()).hasSize(2);
     }
 
     @Test
@@ -124,23 +126,29 @@ class ReconfigurationTest {
         cluster().found("a", "b");
         var member = cluster.follower();
 
-        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.removeMember(7, Caller.process()));
-        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.promoteMember(7, Caller.process()));
+        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.cluster().removeMember(7, Caller.process()));
+        assertRefused(ErrorCode.MEMBER_NOT_FOUND, member.cluster().promoteMember(7, Caller.process()));
         assertRefused(
-                ErrorCode.MEMBER_NOT_FOUND, member.updateMember(7, List.of("http://127.0.0.1:1"), Caller.process()));
-        assertRefused(ErrorCode.PEER_URL_EXISTS, member.addMember(List.of(cluster.url("a")), false, Caller.process()));
-        assertRefused(ErrorCode.NOT_LEADER, member.moveLeader(cluster.leader().memberId(), Caller.process()));
-        assertRefused(ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().moveLeader(7, Caller.process()));
-        get(cluster.leader().moveLeader(cluster.leader().memberId(), Caller.process()));
+                ErrorCode.MEMBER_NOT_FOUND,
+                member.cluster().updateMember(7, List.of("http://127.0.0.1:1"), Caller.process()));
+        assertRefused(
+                ErrorCode.PEER_URL_EXISTS,
+                member.cluster().addMember(List.of(cluster.url("a")), false, Caller.process()));
+        assertRefused(
+                ErrorCode.NOT_LEADER,
+                member.maintenance().moveLeader(cluster.leader().memberId(), Caller.process()));
+        assertRefused(
+                ErrorCode.BAD_LEADER_TRANSFEREE, cluster.leader().maintenance().moveLeader(7, Caller.process()));
+        get(cluster.leader().maintenance().moveLeader(cluster.leader().memberId(), Caller.process()));
     }
 
     @Test
     void membersConnectToTheNewUrlOfAnUpdatedMember() throws Exception {
         cluster().with("max-learners", "9").found("a");
-        var added = get(cluster.leader().addMember(List.of("http://127.0.0.1:1"), true, Caller.process()));
+        var added = get(cluster.leader().cluster().addMember(List.of("http://127.0.0.1:1"), true, Caller.process()));
         long id = added.member().orElseThrow().id();
 
-        var updated = get(cluster.leader().updateMember(id, List.of(cluster.url("b")), Caller.process()));
+        var updated = get(cluster.leader().cluster().updateMember(id, List.of(cluster.url("b")), Caller.process()));
 
         assertThat(updated.member().map(MemberInfo::peerUrls)).contains(List.of(cluster.url("b")));
         assertThat(cluster.join("b").memberId()).isEqualTo(id);
@@ -176,11 +184,11 @@ class ReconfigurationTest {
     @Test
     void learnersArePromotedAutomaticallyIfConfigured() throws Exception {
         cluster().with("auto-promote-learners", "true").found("a");
-        get(cluster.leader().addMember(List.of(cluster.url("b")), true, Caller.process()));
+        get(cluster.leader().cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
 
         cluster.join("b");
 
-        await(() -> cluster.leader().members().stream().noneMatch(MemberInfo::learner));
+        await(() -> cluster.leader().cluster().members().stream().noneMatch(MemberInfo::learner));
     }
 
     @Test
@@ -189,10 +197,10 @@ class ReconfigurationTest {
 
         assertRefused(
                 ErrorCode.UNHEALTHY,
-                cluster.leader().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
+                cluster.leader().cluster().addMember(List.of("http://127.0.0.1:1"), false, Caller.process()));
         assertRefused(
                 ErrorCode.UNHEALTHY,
-                cluster.leader().removeMember(cluster.follower().memberId(), Caller.process()));
+                cluster.leader().cluster().removeMember(cluster.follower().memberId(), Caller.process()));
     }
 
     @Test
@@ -208,25 +216,26 @@ class ReconfigurationTest {
         var member = cluster.leader();
         assertRefused(
                 ErrorCode.WRONG_DOWNGRADE_VERSION_FORMAT,
-                member.downgrade(DowngradeAction.VALIDATE, "x", Caller.process()));
+                member.maintenance().downgrade(DowngradeAction.VALIDATE, "x", Caller.process()));
         assertRefused(
                 ErrorCode.INVALID_DOWNGRADE_TARGET_VERSION,
-                member.downgrade(DowngradeAction.ENABLE, "3.5.0", Caller.process()));
-        assertThat(get(member.downgrade(DowngradeAction.VALIDATE, "3.6.9", Caller.process())))
+                member.maintenance().downgrade(DowngradeAction.ENABLE, "3.5.0", Caller.process()));
+        assertThat(get(member.maintenance().downgrade(DowngradeAction.VALIDATE, "3.6.9", Caller.process())))
                 .isEqualTo("3.7.0");
-        assertThat(get(member.downgrade(DowngradeAction.CANCEL, "", Caller.process())))
+        assertThat(get(member.maintenance().downgrade(DowngradeAction.CANCEL, "", Caller.process())))
                 .isEqualTo("3.7.0");
 
-        get(member.downgrade(DowngradeAction.ENABLE, "3.6", Caller.process()));
+        get(member.maintenance().downgrade(DowngradeAction.ENABLE, "3.6", Caller.process()));
 
-        assertThat(member.downgradeTarget()).isEqualTo("3.6.0");
+        assertThat(member.maintenance().downgradeTarget()).isEqualTo("3.6.0");
         await(() -> member.status().clusterVersion().equals("3.6.0"));
         // It follows when the snapshot for the older etcd is on disk.
         await(() -> member.status().storageVersion().equals("3.6.0"));
         assertRefused(
-                ErrorCode.DOWNGRADE_IN_PROGRESS, member.downgrade(DowngradeAction.VALIDATE, "3.5", Caller.process()));
-        get(member.downgrade(DowngradeAction.CANCEL, "", Caller.process()));
-        assertThat(member.downgradeTarget()).isEmpty();
+                ErrorCode.DOWNGRADE_IN_PROGRESS,
+                member.maintenance().downgrade(DowngradeAction.VALIDATE, "3.5", Caller.process()));
+        get(member.maintenance().downgrade(DowngradeAction.CANCEL, "", Caller.process()));
+        assertThat(member.maintenance().downgradeTarget()).isEmpty();
     }
 
     @Test

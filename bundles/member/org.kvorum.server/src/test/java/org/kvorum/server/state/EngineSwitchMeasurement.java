@@ -57,15 +57,15 @@ final class EngineSwitchMeasurement {
         room.acquire(atOnce);
         say(
                 "filled %d keys, %d MB in use, %d MB on disk",
-                keys, mb(member.storage().sizeInUseBytes()), disk());
+                keys, mb(member.maintenance().storage().sizeInUseBytes()), disk());
     }
 
     private void measure(String engine) {
-        var from = member.storage().engine();
+        var from = member.maintenance().storage().engine();
         long quietEnd = ticker.nanos() + QUIET_NANOS;
         var before = puts(() -> ticker.nanos() >= quietEnd);
         long start = ticker.nanos();
-        var switched = member.switchEngine(engine, Caller.process());
+        var switched = member.maintenance().switchEngine(engine, Caller.process());
         var during = puts(switched::isDone);
         switched.join();
         say(
@@ -95,7 +95,7 @@ final class EngineSwitchMeasurement {
     }
 
     private long disk() {
-        return mb(member.storage().diskBytes());
+        return mb(member.maintenance().storage().diskBytes());
     }
 
     private static long mb(long bytes) {

@@ -40,30 +40,30 @@ final class EngineSwitchTest {
             long acknowledged;
             try (var load = new Load(member)) {
                 load.awaitPuts(2000);
-                get(member.switchEngine(second, Caller.process()));
+                get(member.maintenance().switchEngine(second, Caller.process()));
                 assertOn(member, second);
                 load.awaitPuts(2000);
-                get(member.switchEngine(first, Caller.process()));
+                get(member.maintenance().switchEngine(first, Caller.process()));
                 assertOn(member, first);
                 load.awaitPuts(2000);
-                get(member.switchEngine(second, Caller.process()));
+                get(member.maintenance().switchEngine(second, Caller.process()));
                 load.awaitPuts(500);
                 acknowledged = load.finish();
             }
             assertThat(member.term()).isEqualTo(term);
             assertThat(keys(member)).isEqualTo(acknowledged);
-            assertThat(member.store().revision()).isEqualTo(acknowledged + 1);
+            assertThat(member.keys().store().revision()).isEqualTo(acknowledged + 1);
             long sizeInUse = member.status().dbSizeInUseBytes();
 
             cluster.stop("m");
             var again = cluster.restart("m");
             assertOn(again, second);
             assertThat(keys(again)).isEqualTo(acknowledged);
-            assertThat(again.store().revision()).isEqualTo(acknowledged + 1);
+            assertThat(again.keys().store().revision()).isEqualTo(acknowledged + 1);
             assertThat(again.status().dbSizeInUseBytes()).isCloseTo(sizeInUse, within(64 << 10));
             put(again, "one more", "v");
 
-            get(again.switchEngine(first, Caller.process()));
+            get(again.maintenance().switchEngine(first, Caller.process()));
             cluster.stop("m");
             assertThat(keys(cluster.restart("m"))).isEqualTo(acknowledged + 1);
             assertOn(cluster.member("m"), first);
@@ -82,7 +82,7 @@ final class EngineSwitchTest {
                 long acknowledged;
                 try (var load = new Load(member, "round" + round + "/")) {
                     load.awaitPuts(500);
-                    get(member.switchEngine(engine, Caller.process()));
+                    get(member.maintenance().switchEngine(engine, Caller.process()));
                     load.awaitPuts(round * 150L);
                     acknowledged = load.finish();
                 }
@@ -116,14 +116,16 @@ final class EngineSwitchTest {
         try (var load = new Load(leader, "round" + round + "/")) {
             load.awaitPuts(500);
             get(CompletableFuture.allOf(
-                    follower.switchEngine(engine, Caller.process()), leader.switchEngine(engine, Caller.process())));
+                    follower.maintenance().switchEngine(engine, Caller.process()),
+                    leader.maintenance().switchEngine(engine, Caller.process())));
             load.awaitPuts(500);
             load.finish();
         }
         long keys = keys(leader);
         boolean noElection = true;
         for (var member : cluster.members()) {
-            LocalCluster.await(() -> member.store().revision() == leader.store().revision());
+            LocalCluster.await(() ->
+                    member.keys().store().revision() == leader.keys().store().revision());
             assertThat(keys(member)).isEqualTo(keys);
             noElection &= member.term() == term && member.leader() == leader.memberId();
         }
@@ -136,16 +138,19 @@ final class EngineSwitchTest {
             var member = cluster.found("m").member("m");
             put(member, "k", "v");
             assertRefused(
-                    member.switchEngine("bolt", Caller.process()),
+                    member.maintenance().switchEngine("bolt", Caller.process()),
                     "the storage engine \"bolt\" is not installed; installed engines: bbolt, memory, xodus");
-            assertRefused(member.switchEngine("xodus", Caller.process()), "the storage engine xodus is already in use");
-            var first = member.switchEngine("memory", Caller.process());
             assertRefused(
-                    member.switchEngine("memory", Caller.process()),
+                    member.maintenance().switchEngine("xodus", Caller.process()),
+                    "the storage engine xodus is already in use");
+            var first = member.maintenance().switchEngine("memory", Caller.process());
+            assertRefused(
+                    member.maintenance().switchEngine("memory", Caller.process()),
                     "a switch to the storage engine memory is running");
             get(first);
             assertRefused(
-                    member.switchEngine("memory", Caller.process()), "the storage engine memory is already in use");
+                    member.maintenance().switchEngine("memory", Caller.process()),
+                    "the storage engine memory is already in use");
             assertOn(member, "memory");
         }
     }
@@ -155,16 +160,16 @@ final class EngineSwitchTest {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "xodus")) {
             var member = cluster.found("m").member("m");
             put(member, "k", "v");
-            try (var backup = get(member.snapshot(Caller.process()))) {
-                get(member.switchEngine("memory", Caller.process()));
+            try (var backup = get(member.maintenance().snapshot(Caller.process()))) {
+                get(member.maintenance().switchEngine("memory", Caller.process()));
                 assertThat(stored()).contains("xodus");
-                assertRefused(member.switchEngine("xodus", Caller.process()), "is still being read");
+                assertRefused(member.maintenance().switchEngine("xodus", Caller.process()), "is still being read");
                 assertThat(backup.sizeBytes()).isPositive();
             }
             LocalCluster.await(() -> {
-                var again = member.switchEngine("xodus", Caller.process());
+                var again = member.maintenance().switchEngine("xodus", Caller.process());
                 return again.handle((done, error) -> error == null).join()
-                        || member.storage().engine().equals("xodus");
+                        || member.maintenance().storage().engine().equals("xodus");
             });
             assertOn(member, "xodus");
             assertThat(keys(member)).isEqualTo(1);
@@ -182,8 +187,8 @@ final class EngineSwitchTest {
                 putMany(member, i, 500);
             }
             // Commit everything to the store, so that the data is copied in several pieces.
-            get(member.defragment(Caller.process()));
-            var failed = member.switchEngine("failing", Caller.process());
+            get(member.maintenance().defragment(Caller.process()));
+            var failed = member.maintenance().switchEngine("failing", Caller.process());
             LocalCluster.await(() -> {
                 assertThat(cluster.node("m").ended()).isNotDone();
                 putMany(member, 6000, 1);
@@ -196,7 +201,7 @@ final class EngineSwitchTest {
             LocalCluster.await(() -> !stored().contains("failing"));
             long keys = keys(member);
             failing.heal();
-            get(member.switchEngine("failing", Caller.process()));
+            get(member.maintenance().switchEngine("failing", Caller.process()));
             assertThat(record()).isEqualTo("failing");
             cluster.stop("m");
             assertThat(keys(cluster.restart("m"))).isEqualTo(keys);
@@ -214,7 +219,7 @@ final class EngineSwitchTest {
             var again = cluster.restart("m");
             assertThat(keys(again)).isEqualTo(1);
             assertThat(stored()).isEmpty();
-            get(again.switchEngine("xodus", Caller.process()));
+            get(again.maintenance().switchEngine("xodus", Caller.process()));
             var image = directory.resolve("m/member/kvorum/00000000000000ff.image");
             cluster.stop("m");
             Files.writeString(image, "an image of old");
@@ -239,7 +244,7 @@ final class EngineSwitchTest {
     // ------------------------------------------------------------ helpers
 
     private void assertOn(Member member, String engine) throws Exception {
-        var state = member.storage();
+        var state = member.maintenance().storage();
         assertThat(state.engine()).isEqualTo(engine);
         assertThat(state.durable()).isEqualTo(!engine.equals("memory"));
         assertThat(state.progress()).isEmpty();

@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.env.Futures;
 import org.kvorum.proto.mvccpb.KeyValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,7 +174,7 @@ final class RegistrySearch {
         if (result.isDone() || current != connection) {
             return;
         }
-        var failure = thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        var failure = Futures.unwrap(thrown);
         if (failure instanceof DiscoveryException) {
             result.completeExceptionally(join(String.valueOf(failure.getMessage())));
             return;

@@ -121,7 +121,7 @@ public final class LockQueue {
     }
 
     private CompletableFuture<WriteResult.Txn> txn(TxnRequest request) {
-        return member.txn(request, caller.get()).thenApply(result -> {
+        return member.keys().txn(request, caller.get()).thenApply(result -> {
             if (result instanceof WriteResult.Refused refused) {
                 throw new RequestException(refused.error());
             }
@@ -131,7 +131,7 @@ public final class LockQueue {
 
     private CompletableFuture<RangeResult.Rows> range(RangeRequest request) {
         // the newest revision is neither compacted nor in the future
-        return member.range(request, caller.get()).thenApply(RangeResult.Rows.class::cast);
+        return member.keys().range(request, caller.get()).thenApply(RangeResult.Rows.class::cast);
     }
 
     private static Compare createdAt(Bytes key, long revision) {

@@ -95,7 +95,7 @@ final class Turn {
         private @Nullable WatchStream stream;
 
         void open(WatchCreate request) {
-            stream = member.watches().open(this);
+            stream = member.keys().watches().open(this);
             stream.create(request);
         }
 
@@ -126,7 +126,7 @@ final class Turn {
 
         @Override
         public void ended() {
-            member.watches().whenOpen(() -> lookAgain(this));
+            member.keys().watches().whenOpen(() -> lookAgain(this));
         }
     }
 }

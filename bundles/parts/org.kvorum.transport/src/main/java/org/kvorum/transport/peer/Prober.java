@@ -7,8 +7,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import org.kvorum.api.env.Futures;
 import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerUrls;
@@ -78,7 +78,7 @@ final class Prober {
     }
 
     private static String text(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        var cause = Futures.unwrap(failure);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 

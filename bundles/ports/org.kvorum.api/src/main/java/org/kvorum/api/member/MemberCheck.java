@@ -4,8 +4,8 @@ package org.kvorum.api.member;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
@@ -58,7 +58,7 @@ public enum MemberCheck {
             return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
         }
         return switch (this) {
-            case DATA_CORRUPTION -> answer(!member.alarms(CORRUPT).isEmpty(), "alarm activated: CORRUPT");
+            case DATA_CORRUPTION -> answer(!member.maintenance().alarms(CORRUPT).isEmpty(), "alarm activated: CORRUPT");
             case SERIALIZABLE_READ -> read(member, true);
             case LINEARIZABLE_READ -> read(member, false);
             case NON_LEARNER -> answer(member.status().learner(), "not supported for learner");
@@ -73,16 +73,14 @@ public enum MemberCheck {
         // a key that rarely exists: only the look-up matters
         var request =
                 new RangeRequest(Bytes.of((byte) 0), Bytes.EMPTY, 1, 0, 0, 0, serializable, true, false, 0, 0, 0, 0);
-        return member.range(request, Caller.process())
+        return member.keys()
+                .range(request, Caller.process())
                 .handle((result, failure) -> failure != null
-                        ? Optional.of(text(failure))
+                        ? Optional.of(text(Futures.unwrap(failure)))
                         : result instanceof RangeResult.Rows ? Optional.empty() : Optional.of(result.toString()));
     }
 
     private static String text(Throwable failure) {
-        if (failure instanceof CompletionException && failure.getCause() != null) {
-            return text(failure.getCause());
-        }
         if (failure instanceof RequestException refused) {
             return refused.error().text();
         }

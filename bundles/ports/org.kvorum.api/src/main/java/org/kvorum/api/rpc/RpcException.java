@@ -3,9 +3,8 @@ package org.kvorum.api.rpc;
 
 import java.io.Serial;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
@@ -43,7 +42,7 @@ public final class RpcException extends RuntimeException {
      * edge logs it when it answers.
      */
     public static RpcException of(Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = Futures.unwrap(failure);
         if (cause instanceof RequestException refused) {
             return new RpcException(refused.error().status(), String.valueOf(refused.getMessage()));
         }
@@ -67,16 +66,6 @@ public final class RpcException extends RuntimeException {
         }
         var text = cause.getMessage();
         return new RpcException(StatusCode.UNKNOWN, text == null ? cause.toString() : text, cause);
-    }
-
-    /** Returns the cause of a wrapped failure. */
-    public static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     /** Returns the gRPC status code. */

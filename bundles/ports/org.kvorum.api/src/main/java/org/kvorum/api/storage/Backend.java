@@ -111,8 +111,8 @@ public interface Backend extends AutoCloseable {
 
     /**
      * Starts to copy all records to an empty store of another engine, while reads and writes continue. Both stores
-     * receive new commits. The current store stays in use until {@link Migration#goOver}; if the target fails, only the
-     * migration fails. Only one migration at a time; {@link #replaceBy} and {@link #close} abort it.
+     * receive new commits. The current store stays in use until {@link Migration#cutOver}; if the target fails, only
+     * the migration fails. Only one migration at a time; {@link #replaceBy} and {@link #close} abort it.
      *
      * @param target not used elsewhere; the backend owns it from now on, and closes it if the migration fails
      * @param targetDurable whether the engine of the target is durable
@@ -167,7 +167,7 @@ public interface Backend extends AutoCloseable {
          *     migration fails
          * @return completes when the target is in use; fails like {@link #copied}, or with the exception of the point
          */
-        CompletableFuture<Void> goOver(Point point);
+        CompletableFuture<Void> cutOver(Point point);
 
         /** Completes when the target is in use, all views of the old store are closed, and the old store is closed. */
         CompletableFuture<Void> left();

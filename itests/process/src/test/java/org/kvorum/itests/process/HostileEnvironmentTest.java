@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 
 /** Limits and signals from shells, supervisors and log rotation. */
-class SurroundingsTest {
+class HostileEnvironmentTest {
     private static final int CONNECTIONS = 800;
     private static final int INTERRUPTED = 130;
     private static final int LARGE_KEYS = 150;
@@ -186,9 +186,9 @@ class SurroundingsTest {
             var kv = grpc.getKVClient();
             var reads = List.of(
                     countAll(kv, prefix),
-                    requestAll("range", "").thenApply(SurroundingsTest::values),
+                    requestAll("range", "").thenApply(HostileEnvironmentTest::values),
                     requestAll("range", ",\"sort_target\":\"VALUE\",\"sort_order\":\"DESCEND\"")
-                            .thenApply(SurroundingsTest::values));
+                            .thenApply(HostileEnvironmentTest::values));
             while (!reads.stream().allMatch(CompletableFuture::isDone)) {
                 put("small");
                 MemberProcess.pause(BETWEEN_WRITES);

@@ -7,7 +7,7 @@ import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 
 /** The console's view of other bundles, which may come and go. */
-interface Surroundings {
+interface ConsoleServices {
     /** Returns the current settings of the member. */
     MemberSettings settings();
 
