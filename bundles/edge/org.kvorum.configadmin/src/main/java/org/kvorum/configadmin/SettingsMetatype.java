@@ -2,11 +2,9 @@
 package org.kvorum.configadmin;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.config.MemberDefinitions;
-import org.kvorum.config.SettingInfo;
-import org.osgi.service.component.annotations.Activate;
+import org.kvorum.api.member.Setting;
+import org.kvorum.config.FlagSyntax;
 import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.AttributeDefinition;
 import org.osgi.service.metatype.MetaTypeProvider;
 import org.osgi.service.metatype.ObjectClassDefinition;
@@ -16,20 +14,12 @@ import org.osgi.service.metatype.ObjectClassDefinition;
         service = MetaTypeProvider.class,
         property = MetaTypeProvider.METATYPE_FACTORY_PID + "=" + MemberConfigurations.FACTORY_PID)
 public final class SettingsMetatype implements MetaTypeProvider {
-    private final MemberDefinitions members;
-
-    /** Creates the description. */
-    @Activate
-    public SettingsMetatype(@Reference MemberDefinitions members) {
-        this.members = members;
-    }
-
     @Override
     public ObjectClassDefinition getObjectClassDefinition(String id, @Nullable String locale) {
         if (!id.equals(MemberConfigurations.FACTORY_PID)) {
             throw new IllegalArgumentException("no description of " + id);
         }
-        return new MemberObjectClass(members.describe());
+        return new MemberObjectClass();
     }
 
     @Override
@@ -38,7 +28,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
         return null;
     }
 
-    private record MemberObjectClass(java.util.List<SettingInfo> settings) implements ObjectClassDefinition {
+    private record MemberObjectClass() implements ObjectClassDefinition {
         @Override
         public String getName() {
             return "Kvorum member";
@@ -60,7 +50,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
             if (filter == REQUIRED) {
                 return new AttributeDefinition[0];
             }
-            return settings.stream().map(SettingDefinition::new).toArray(AttributeDefinition[]::new);
+            return Setting.configurable().stream().map(SettingDefinition::new).toArray(AttributeDefinition[]::new);
         }
 
         @Override
@@ -70,20 +60,20 @@ public final class SettingsMetatype implements MetaTypeProvider {
         }
     }
 
-    private record SettingDefinition(SettingInfo setting) implements AttributeDefinition {
+    private record SettingDefinition(Setting<?> setting) implements AttributeDefinition {
         @Override
         public String getName() {
-            return setting.name();
+            return setting.flag();
         }
 
         @Override
         public String getID() {
-            return setting.name();
+            return setting.flag();
         }
 
         @Override
         public String getDescription() {
-            return setting.help() + (setting.live() ? " May change while the member runs." : "");
+            return setting.help() + (setting.isLive() ? " May change while the member runs." : "");
         }
 
         @Override
@@ -94,7 +84,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
         /** Numbers and durations are strings, because they may be written in Go's syntax. */
         @Override
         public int getType() {
-            return setting.type().equals("bool") ? BOOLEAN : STRING;
+            return setting.type() == Setting.Type.BOOL ? BOOLEAN : STRING;
         }
 
         @Override
@@ -117,7 +107,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
 
         @Override
         public String[] getDefaultValue() {
-            return new String[] {setting.byDefault()};
+            return new String[] {FlagSyntax.defaultOf(setting)};
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.Setting;
 import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -74,7 +75,7 @@ final class MemberConfigurationsTest {
     }
 
     private String setting(String member, String flag) {
-        return members.get(member).orElseThrow().text(flag);
+        return members.get(member).orElseThrow().text(Setting.named(flag).orElseThrow());
     }
 
     /** A framework that was started without a member. */

@@ -95,7 +95,7 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
 
         @Override
         public MemberSettings settings() {
-            return use(MemberDefinition.class, MemberDefinition::current).orElse(new MemberSettings(Map.of()));
+            return use(MemberDefinition.class, MemberDefinition::current).orElse(MemberSettings.DEFAULTS);
         }
 
         @Override

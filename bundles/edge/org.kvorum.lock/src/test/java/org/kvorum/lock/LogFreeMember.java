@@ -61,7 +61,7 @@ final class LogFreeMember implements Member, MemberKeys {
         var engine = new MemoryEngine().open(new StoreOptions(Path.of("nowhere"), 1 << 20, false));
         var backend = new BufferedBackendFactory().open(engine, false, BackendOptions.DEFAULT, new InlineEventLoop());
         lessor = new HeapLessorFactory()
-                .open(backend, new LessorOptions(2, false, false), environment.ticker(), environment.random());
+                .open(backend, new LessorOptions(2, false), environment.ticker(), environment.random());
         lessor.promote(Duration.ZERO);
         auth = new BackendAuthStoreFactory()
                 .open(backend, new AuthOptions("simple", Duration.ofMinutes(5), 4), environment);

@@ -47,41 +47,14 @@ final class EdgeFixture implements AutoCloseable {
 
     static MemberSettings config(Map<String, String> settings) {
         var values = new HashMap<>(Map.of(
-                "listen-client-urls", "http://127.0.0.1:0",
-                "listen-client-http-urls", "",
-                "listen-metrics-urls", "",
-                "max-txn-ops", "128",
-                "max-request-bytes", "1572864",
-                "max-concurrent-streams", "4294967295",
-                "warning-unary-request-duration", "300000000",
-                "election-timeout", "50",
-                "enable-grpc-gateway", "true",
-                "cors", "*"));
-        values.putAll(Map.of(
-                "host-whitelist", "*",
-                "grpc-keepalive-min-time", "5000000000",
-                "grpc-keepalive-interval", "7200000000000",
-                "grpc-keepalive-timeout", "20000000000"));
-        values.putAll(Map.of(
-                "data-dir", "absent",
-                "cert-file", "",
-                "key-file", "",
-                "trusted-ca-file", "",
-                "client-crl-file", "",
-                "client-cert-allowed-hostname", "",
-                "cipher-suites", "",
-                "tls-min-version", "TLS1.2",
-                "tls-max-version", ""));
-        values.putAll(Map.of(
-                "client-cert-auth",
-                "false",
-                "auto-tls",
-                "false",
-                "self-signed-cert-validity",
-                "1",
+                "listen-client-urls",
+                "http://127.0.0.1:0",
+                "election-timeout",
+                "50",
+                "data-dir",
+                "absent",
                 "tls-provider",
                 "boringssl"));
-        values.putAll(Map.of("socket-reuse-port", "false", "metrics", "basic", "enable-pprof", "false"));
         values.putAll(settings);
         return new MemberSettings(values);
     }

@@ -17,6 +17,7 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Setting;
@@ -410,10 +411,7 @@ final class MemberAssembly {
         Lessor lessor = parts.lessors()
                 .open(
                         backend,
-                        new LessorOptions(
-                                options.minLeaseTtlSeconds(),
-                                options.featureEnabled("LeaseCheckpoint", false),
-                                options.featureEnabled("LeaseCheckpointPersist", true)),
+                        new LessorOptions(options.minLeaseTtlSeconds(), options.enabled(FeatureGate.LEASE_CHECKPOINT)),
                         leaseClock,
                         environment.random());
         var store = parts.stores().open(backend, lessor, options.store(environment.memory()), loops.background());

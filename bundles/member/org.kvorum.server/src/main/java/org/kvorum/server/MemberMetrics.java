@@ -2,25 +2,13 @@
 package org.kvorum.server;
 
 import java.util.List;
-import java.util.Map;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.settings.ServerSettings;
 
 /** Publishes the metrics of a member under etcd's names. Most values are read from the member at each scrape. */
 final class MemberMetrics {
     private static final List<String> NO_LABELS = List.of();
-    private static final List<String> ALPHA_FEATURES = List.of(
-            "AllAlpha",
-            "CompactHashCheck",
-            "InitialCorruptCheck",
-            "LeaseCheckpoint",
-            "LeaseCheckpointPersist",
-            "PriorityRequest",
-            "SetMemberLocalAddr",
-            "StopGRPCServiceOnDefrag");
-    /** With their defaults. */
-    private static final Map<String, Boolean> BETA_FEATURES =
-            Map.of("AllBeta", false, "FastLeaseKeepAlive", true, "TxnModeWriteWithSharedBuffer", true);
 
     private final Metrics metrics;
 
@@ -123,16 +111,16 @@ final class MemberMetrics {
                 () -> 1);
     }
 
-    /** Publishes the features of {@code --feature-gates}, with etcd's defaults. */
+    /** Publishes the features of {@code --feature-gates}. */
     private void showFeatures(ServerSettings options) {
         var features = metrics.gauge(
                 "etcd_server_feature_enabled",
                 "Whether or not a feature is enabled. 1 is enabled, 0 is not.",
                 "name",
                 "stage");
-        ALPHA_FEATURES.forEach(name -> features.set(options.featureEnabled(name, false) ? 1 : 0, name, "ALPHA"));
-        BETA_FEATURES.forEach(
-                (name, byDefault) -> features.set(options.featureEnabled(name, byDefault) ? 1 : 0, name, "BETA"));
+        for (var gate : FeatureGate.values()) {
+            features.set(options.enabled(gate) ? 1 : 0, gate.key(), gate.stage().name());
+        }
     }
 
     /** Publishes metrics that dashboards expect but that never change here, for example those of etcd's gRPC proxy. */

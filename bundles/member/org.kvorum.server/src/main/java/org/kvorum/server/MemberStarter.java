@@ -2,7 +2,6 @@
 package org.kvorum.server;
 
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -46,10 +45,8 @@ public final class MemberStarter {
 
     /** Returns the settings with the initial cluster replaced by the discovered one. */
     public static MemberSettings founding(MemberSettings settings, DiscoveredCluster cluster) {
-        var values = new HashMap<>(settings.values());
-        values.put(Setting.INITIAL_CLUSTER.flag(), cluster.initialCluster());
-        values.put(Setting.INITIAL_CLUSTER_TOKEN.flag(), cluster.token());
-        return new MemberSettings(values);
+        return settings.with(Setting.INITIAL_CLUSTER, cluster.initialCluster())
+                .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token());
     }
 
     /**

@@ -23,6 +23,7 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberCluster;
@@ -117,7 +118,7 @@ public final class RunningMember
                             "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");
         }
 
-        if (options.featureEnabled("InitialCorruptCheck", false)) {
+        if (options.enabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {
             parts.corruptionChecks.checkBeforeStart();
         }
         compactor = newCompactor(options.config());
@@ -138,7 +139,7 @@ public final class RunningMember
                 parts.closed::get);
         parts.corruptionChecks.compareRegularly(
                 parts.loops.raft(), options.config().get(Setting.CORRUPT_CHECK_TIME));
-        if (options.featureEnabled("CompactHashCheck", false)) {
+        if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {
             parts.corruptionChecks.compareCompactionsRegularly(
                     parts.loops.raft(), options.config().get(Setting.COMPACT_HASH_CHECK_TIME));
         }

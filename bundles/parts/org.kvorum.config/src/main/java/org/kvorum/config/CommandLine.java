@@ -4,6 +4,7 @@ package org.kvorum.config;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.api.member.Setting;
 
 /**
  * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The
@@ -14,7 +15,7 @@ import java.util.Map;
  * @param help whether help was requested
  */
 record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
-    static CommandLine parse(Flags flags, List<String> args) throws SettingException {
+    static CommandLine parse(List<String> args) throws SettingException {
         var given = new LinkedHashMap<String, String>();
         int next = 0;
         while (next < args.size()) {
@@ -32,34 +33,34 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             }
             int equals = text.indexOf('=');
             var name = equals < 0 ? text : text.substring(0, equals);
-            if (flags.find(name).isEmpty() && (name.equals("help") || name.equals("h"))) {
+            if (name.equals("help") || name.equals("h")) {
                 return new CommandLine(given, List.of(), true);
             }
-            var flag =
-                    flags.find(name).orElseThrow(() -> new SettingException("flag provided but not defined: -" + name));
+            var setting = Setting.named(name)
+                    .orElseThrow(() -> new SettingException("flag provided but not defined: -" + name));
             String value;
             if (equals >= 0) {
                 value = text.substring(equals + 1);
-            } else if (flag.standsAlone()) {
+            } else if (setting.type() == Setting.Type.BOOL || setting.group() == Setting.Group.REMOVED) {
                 value = "true";
             } else if (next < args.size()) {
                 value = args.get(next++);
             } else {
                 throw new SettingException("flag needs an argument: -" + name);
             }
-            given.put(name, checked(flag, value));
+            given.put(name, checked(setting, value));
         }
         return new CommandLine(given, List.copyOf(args.subList(next, args.size())), false);
     }
 
-    private static String checked(Flag flag, String value) throws SettingException {
+    private static String checked(Setting<?> setting, String value) throws SettingException {
         try {
-            return flag.normalize(value);
+            return FlagSyntax.normalize(setting, value);
         } catch (SettingException e) {
-            var kind = flag.kind() == FlagKind.BOOL
+            var kind = setting.type() == Setting.Type.BOOL
                     ? "invalid boolean value \"" + value + "\" for -"
                     : "invalid value \"" + value + "\" for flag -";
-            throw new SettingException(kind + flag.name() + ": " + e.getMessage());
+            throw new SettingException(kind + setting.flag() + ": " + e.getMessage());
         }
     }
 }

@@ -1,6 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import static org.kvorum.api.member.Setting.ADVERTISE_CLIENT_URLS;
+import static org.kvorum.api.member.Setting.DATA_DIR;
+import static org.kvorum.api.member.Setting.DISCOVERY_ENDPOINTS;
+import static org.kvorum.api.member.Setting.DISCOVERY_MODE;
+import static org.kvorum.api.member.Setting.DISCOVERY_SRV;
+import static org.kvorum.api.member.Setting.DISCOVERY_SRV_NAME;
+import static org.kvorum.api.member.Setting.INITIAL_ADVERTISE_PEER_URLS;
+import static org.kvorum.api.member.Setting.INITIAL_CLUSTER;
+import static org.kvorum.api.member.Setting.LISTEN_CLIENT_URLS;
+import static org.kvorum.api.member.Setting.LISTEN_PEER_URLS;
+import static org.kvorum.api.member.Setting.LOG_FORMAT;
+import static org.kvorum.api.member.Setting.NAME;
+import static org.kvorum.api.member.Setting.RAFT_READ_TIMEOUT;
+import static org.kvorum.api.member.Setting.RAFT_WRITE_TIMEOUT;
+import static org.kvorum.api.member.Setting.WARNING_UNARY_REQUEST_DURATION;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -8,95 +24,97 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.text.Url;
 
 /** Defaults that depend on other settings. */
 final class Derivation {
-    private static final String PEERS = "initial-advertise-peer-urls";
-    private static final String CLIENTS = "advertise-client-urls";
-    private static final String CLUSTER = "initial-cluster";
     private static final String ANY = "0.0.0.0";
     private static final Pattern SCHEME = Pattern.compile("(?<==)[a-zA-Z]+(?=://)");
-    private static final long PEER_TIMEOUT_NANOS = 5_000_000_000L;
-    private static final long UNARY_WARNING_NANOS = 300_000_000L;
 
-    private Derivation() {}
+    private MemberSettings settings;
 
-    static void apply(Map<String, String> values, Set<String> given, Flags flags, Host host, List<Notice> notices) {
-        for (var timeout : List.of("raft-read-timeout", "raft-write-timeout")) {
-            if (Long.parseLong(value(values, timeout)) < PEER_TIMEOUT_NANOS) {
-                notices.add(Notice.info("raised to its least value", Map.of("flag", timeout, "value", "5s")));
-                values.put(timeout, Long.toString(PEER_TIMEOUT_NANOS));
+    private Derivation(MemberSettings settings) {
+        this.settings = settings;
+    }
+
+    /** Returns the given settings, which are normalized, with the defaults of all others. */
+    static MemberSettings complete(Map<String, String> given, Host host, List<Notice> notices) {
+        var derivation = new Derivation(new MemberSettings(given));
+        derivation.apply(given.keySet(), host, notices);
+        return derivation.settings;
+    }
+
+    private void apply(Set<String> given, Host host, List<Notice> notices) {
+        for (var timeout : List.of(RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT)) {
+            if (settings.get(timeout).compareTo(timeout.byDefault()) < 0) {
+                notices.add(Notice.info(
+                        "raised to its least value",
+                        Map.of("flag", timeout.flag(), "value", FlagSyntax.defaultOf(timeout))));
+                set(timeout, timeout.byDefault());
             }
         }
-        if (value(values, "log-format").isEmpty()) {
-            values.put("log-format", "json");
+        if (isEmpty(LOG_FORMAT)) {
+            set(LOG_FORMAT, LOG_FORMAT.byDefault());
         }
-        if (value(values, "warning-unary-request-duration").equals("0")) {
-            values.put("warning-unary-request-duration", Long.toString(UNARY_WARNING_NANOS));
+        if (settings.get(WARNING_UNARY_REQUEST_DURATION).isZero()) {
+            set(WARNING_UNARY_REQUEST_DURATION, WARNING_UNARY_REQUEST_DURATION.byDefault());
         }
-        boolean discovered = Stream.of("discovery-srv", "discovery-srv-name", "discovery-endpoints")
-                .anyMatch(flag -> !value(values, flag).isEmpty());
-        advertise(values, flags, "listen-peer-urls", PEERS, host);
-        advertise(values, flags, "listen-client-urls", CLIENTS, host);
-        var name = value(values, "name");
-        if (discovered && !given.contains(CLUSTER)) {
-            values.put(CLUSTER, "");
-        } else if (isDefault(values, flags, CLUSTER)
-                && (!name.equals("default") || (!given.contains(PEERS) && !isDefault(values, flags, PEERS)))) {
-            values.put(CLUSTER, initialCluster(name, value(values, PEERS)));
-        }
-        // As in the advertised URLs, with which these are compared.
-        values.put(CLUSTER, SCHEME.matcher(value(values, CLUSTER)).replaceAll(scheme -> scheme.group()
+        advertise(LISTEN_PEER_URLS, INITIAL_ADVERTISE_PEER_URLS, host);
+        advertise(LISTEN_CLIENT_URLS, ADVERTISE_CLIENT_URLS, host);
+        var name = isEmpty(NAME) ? NAME.byDefault() : settings.get(NAME);
+        // The scheme is in lower case in the advertised URLs, with which these are compared.
+        set(INITIAL_CLUSTER, SCHEME.matcher(initialCluster(name, given)).replaceAll(scheme -> scheme.group()
                 .toLowerCase(Locale.ROOT)));
-        if (value(values, "discovery-mode").isEmpty()) {
-            values.put("discovery-mode", discoveryMode(values));
+        if (isEmpty(DISCOVERY_MODE)) {
+            set(DISCOVERY_MODE, !isEmpty(DISCOVERY_ENDPOINTS) ? "etcd" : isEmpty(DISCOVERY_SRV) ? "static" : "dns");
         }
-        if (value(values, "data-dir").isEmpty()) {
-            values.put("data-dir", (name.isEmpty() ? "default" : name) + ".etcd");
-            notices.add(
-                    Notice.warn("'data-dir' was empty; using default", Map.of("data-dir", value(values, "data-dir"))));
+        if (isEmpty(DATA_DIR)) {
+            set(DATA_DIR, name + ".etcd");
+            notices.add(Notice.warn(
+                    "'data-dir' was empty; using default", Map.of(DATA_DIR.flag(), settings.get(DATA_DIR))));
         }
     }
 
     /** If a member listens on a wildcard address, advertises the address that others can most likely reach. */
-    private static void advertise(Map<String, String> values, Flags flags, String listen, String advertise, Host host) {
-        var urls = UrlList.urls(value(values, listen));
-        if (urls.isEmpty() || Url.parse(urls.get(0)).isSocket() || !isDefault(values, flags, advertise)) {
+    private void advertise(Setting<List<String>> listen, Setting<List<String>> advertise, Host host) {
+        if (isEmpty(listen) || !isDefault(advertise)) {
             return;
         }
-        var url = Url.parse(urls.get(0));
-        if (url.host().equals(ANY)) {
-            var scheme =
-                    Url.parse(UrlList.urls(value(values, advertise)).get(0)).scheme();
+        var url = Url.parse(settings.get(listen).get(0));
+        if (!url.isSocket() && url.host().equals(ANY)) {
+            var scheme = Url.parse(settings.get(advertise).get(0)).scheme();
             host.defaultRouteAddress()
-                    .ifPresent(address -> values.put(advertise, scheme + "://" + address + ":" + url.port()));
+                    .ifPresent(address -> set(advertise, List.of(scheme + "://" + address + ":" + url.port())));
         }
     }
 
-    private static String discoveryMode(Map<String, String> values) {
-        if (!value(values, "discovery-endpoints").isEmpty()) {
-            return "etcd";
+    private String initialCluster(String name, Set<String> given) {
+        boolean discovered = !Stream.of(DISCOVERY_SRV, DISCOVERY_SRV_NAME, DISCOVERY_ENDPOINTS)
+                .allMatch(this::isEmpty);
+        if (discovered && !given.contains(INITIAL_CLUSTER.flag())) {
+            return "";
         }
-        return value(values, "discovery-srv").isEmpty() ? "static" : "dns";
-    }
-
-    private static boolean isDefault(Map<String, String> values, Flags flags, String name) {
-        return flags.find(name)
-                .map(flag -> flag.byDefault().equals(values.get(name)))
-                .orElse(false);
-    }
-
-    private static String initialCluster(String name, String urls) {
-        var member = name.isEmpty() ? "default" : name;
-        return UrlList.urls(urls).stream().map(url -> member + "=" + url).collect(Collectors.joining(","));
-    }
-
-    private static String value(Map<String, String> values, String name) {
-        var value = values.get(name);
-        if (value == null) {
-            throw new AssertionError("no flag named " + name);
+        boolean urlsDerived =
+                !given.contains(INITIAL_ADVERTISE_PEER_URLS.flag()) && !isDefault(INITIAL_ADVERTISE_PEER_URLS);
+        if (isDefault(INITIAL_CLUSTER) && (!isDefault(NAME) || urlsDerived)) {
+            return settings.get(INITIAL_ADVERTISE_PEER_URLS).stream()
+                    .map(url -> name + "=" + url)
+                    .collect(Collectors.joining(","));
         }
-        return value;
+        return settings.get(INITIAL_CLUSTER);
+    }
+
+    private <T> void set(Setting<T> setting, T value) {
+        settings = settings.with(setting, value);
+    }
+
+    private boolean isEmpty(Setting<?> setting) {
+        return settings.text(setting).isEmpty();
+    }
+
+    private boolean isDefault(Setting<?> setting) {
+        return settings.get(setting).equals(setting.byDefault());
     }
 }

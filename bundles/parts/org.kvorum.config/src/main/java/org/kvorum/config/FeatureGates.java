@@ -2,21 +2,12 @@
 package org.kvorum.config;
 
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kvorum.api.member.FeatureGate;
 
-/** The feature gates of etcd. */
+/** The syntax of {@code --feature-gates}. */
 final class FeatureGates {
-    private static final Set<String> ALPHA = Set.of(
-            "StopGRPCServiceOnDefrag",
-            "InitialCorruptCheck",
-            "CompactHashCheck",
-            "LeaseCheckpoint",
-            "LeaseCheckpointPersist",
-            "SetMemberLocalAddr",
-            "PriorityRequest");
-    private static final Set<String> BETA = Set.of("TxnModeWriteWithSharedBuffer", "FastLeaseKeepAlive");
-
     private FeatureGates() {}
 
     /**
@@ -30,8 +21,8 @@ final class FeatureGates {
                 put(settings, part.strip());
             }
         }
-        spread(settings, "AllAlpha", ALPHA);
-        spread(settings, "AllBeta", BETA);
+        spread(settings, FeatureGate.ALL_ALPHA);
+        spread(settings, FeatureGate.ALL_BETA);
         var parts = settings.entrySet().stream().map(setting -> setting.getKey() + "=" + setting.getValue());
         return String.join(",", parts.toList());
     }
@@ -43,26 +34,23 @@ final class FeatureGates {
         }
         var name = part.substring(0, equals).strip();
         var value = part.substring(equals + 1).strip();
-        if (!ALPHA.contains(name) && !BETA.contains(name) && !name.equals("AllAlpha") && !name.equals("AllBeta")) {
+        if (Stream.of(FeatureGate.values()).noneMatch(gate -> gate.key().equals(name))) {
             throw new SettingException("unrecognized feature gate: " + name);
         }
         try {
-            settings.put(name, FlagKind.BOOL.normalize(value));
+            settings.put(name, FlagSyntax.bool(value));
         } catch (SettingException e) {
             throw new SettingException("invalid value of " + name + "=" + value + ", err: strconv.ParseBool: parsing \""
                     + value + "\": invalid syntax");
         }
     }
 
-    private static void spread(Map<String, String> settings, String stage, Set<String> gates) {
-        var value = settings.remove(stage);
-        if (value != null) {
-            gates.forEach(gate -> settings.putIfAbsent(gate, value));
+    private static void spread(Map<String, String> settings, FeatureGate all) {
+        var value = settings.remove(all.key());
+        for (var gate : FeatureGate.values()) {
+            if (value != null && gate != all && gate.stage() == all.stage()) {
+                settings.putIfAbsent(gate.key(), value);
+            }
         }
-    }
-
-    /** Returns whether a checked list enables a gate that is off by default. */
-    static boolean enabled(String list, String gate) {
-        return ("," + list + ",").contains("," + gate + "=true,");
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import java.util.EnumSet;
+import org.kvorum.api.member.Setting;
+
 /** The output of {@code --help}. */
 public final class HelpText {
     private HelpText() {}
@@ -27,15 +30,13 @@ public final class HelpText {
     /** Returns every flag, by groups. */
     public static String flags() {
         var text = new StringBuilder();
-        for (var group : new Flags().groups()) {
+        for (var group : EnumSet.complementOf(EnumSet.of(Setting.Group.REMOVED))) {
             text.append('\n').append(group.title()).append(":\n");
-            for (var flag : group.flags()) {
-                text.append("  --")
-                        .append(flag.name())
-                        .append(" '")
-                        .append(flag.shown())
-                        .append("'\n    ");
-                text.append(flag.help()).append('\n');
+            for (var setting : Setting.all()) {
+                if (setting.group() == group) {
+                    text.append(
+                            "  %s '%s'\n    %s\n".formatted(setting, FlagSyntax.defaultOf(setting), setting.help()));
+                }
             }
         }
         return text.toString();

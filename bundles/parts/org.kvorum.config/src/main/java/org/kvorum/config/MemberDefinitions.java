@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
@@ -34,7 +35,6 @@ public final class MemberDefinitions {
 
     private final BundleContext context;
     private final SettingsReader reader = new SettingsReader(new SystemHost());
-    private final Flags flags = new Flags();
     private final Map<String, Entry> members = new TreeMap<>();
     private final @Nullable String main;
 
@@ -42,7 +42,7 @@ public final class MemberDefinitions {
     @Activate
     public MemberDefinitions(BundleContext context) {
         this.context = context;
-        this.main = context.getProperty(PREFIX + "name");
+        this.main = context.getProperty(PREFIX + Setting.NAME.flag());
         if (main != null) {
             register(main, added(main, givenToFramework()));
         }
@@ -54,13 +54,13 @@ public final class MemberDefinitions {
      */
     private MemberSettings givenToFramework() {
         Map<String, String> given = new LinkedHashMap<>();
-        for (var flag : flags.all()) {
-            var value = context.getProperty(PREFIX + flag.name());
+        for (var setting : Setting.all()) {
+            var value = context.getProperty(PREFIX + setting.flag());
             if (value != null) {
-                given.put(flag.name(), value);
+                given.put(setting.flag(), value);
             }
         }
-        return given.size() == flags.all().size() ? new MemberSettings(given) : reader.completed(given);
+        return given.size() == Setting.all().size() ? new MemberSettings(given) : reader.completed(given);
     }
 
     private static final class Entry implements MemberDefinition {
@@ -130,7 +130,7 @@ public final class MemberDefinitions {
         }
         if (!entry.registered(registration)) {
             registration.unregister();
-        } else if (!entry.current.values().equals(before.values())) {
+        } else if (!entry.current.equals(before)) {
             entry.tell(properties(name));
         }
     }
@@ -157,7 +157,7 @@ public final class MemberDefinitions {
      * @throws IllegalArgumentException if they contradict each other or are out of bounds
      */
     public Outcome.Run check(Map<String, String> given) {
-        if (given.getOrDefault("name", "").isEmpty()) {
+        if (given.getOrDefault(Setting.NAME.flag(), "").isEmpty()) {
             throw new IllegalArgumentException("a member of a framework needs a name");
         }
         return reader.read(given);
@@ -172,7 +172,7 @@ public final class MemberDefinitions {
      *     name
      */
     public List<Notice> define(Map<String, String> given) {
-        var name = given.getOrDefault("name", "");
+        var name = given.getOrDefault(Setting.NAME.flag(), "");
         Outcome.Run run;
         Entry entry;
         synchronized (this) {
@@ -220,7 +220,7 @@ public final class MemberDefinitions {
         }
         if (!change.applied().isEmpty()) {
             if (name.equals(main)) {
-                LogLevel.set(entry.current.text("log-level"));
+                LogLevel.set(entry.current.get(Setting.LOG_LEVEL));
             }
             entry.tell(properties(name));
         }
@@ -231,7 +231,7 @@ public final class MemberDefinitions {
         var values = new TreeMap<>(entry.base.values());
         var fixed = new ArrayList<String>();
         for (var override : overrides.entrySet()) {
-            if (flags.isLive(override.getKey())) {
+            if (Setting.named(override.getKey()).orElseThrow().isLive()) {
                 values.put(override.getKey(), override.getValue());
             } else if (!override.getValue().equals(values.get(override.getKey()))) {
                 fixed.add(override.getKey());
@@ -241,15 +241,12 @@ public final class MemberDefinitions {
         var next = new MemberSettings(values);
         reader.check(next);
         entry.current = next;
-        var applied = values.keySet().stream()
-                .filter(flag -> !next.text(flag).equals(before.text(flag)))
+        var applied = Setting.all().stream()
+                .filter(setting -> !next.get(setting).equals(before.get(setting)))
+                .map(Setting::flag)
+                .sorted()
                 .toList();
         return new SettingsChange(applied, fixed);
-    }
-
-    /** Returns all flags that an operator may set, in the order of the help text. */
-    public List<SettingInfo> describe() {
-        return flags.describe();
     }
 
     /** Withdraws all settings. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.text.FileFailure;
 
 /**
@@ -16,9 +17,6 @@ import org.kvorum.text.FileFailure;
  * configuration file, only the file counts. Accesses the system only through the {@link Host}.
  */
 public final class SettingsReader {
-    private static final String CONFIG_FILE = "config-file";
-
-    private final Flags flags = new Flags();
     private final Host host;
 
     /** Creates a reader. */
@@ -35,14 +33,14 @@ public final class SettingsReader {
     public Outcome read(List<String> args, Map<String, String> environment) {
         CommandLine line;
         try {
-            line = CommandLine.parse(flags, args);
+            line = CommandLine.parse(args);
         } catch (SettingException e) {
             return new Outcome.Misuse(String.valueOf(e.getMessage()));
         }
         if (line.help()) {
             return new Outcome.Help();
         }
-        if (Boolean.parseBoolean(line.given().get("version"))) {
+        if (Boolean.parseBoolean(line.given().get(Setting.VERSION.flag()))) {
             return new Outcome.Version();
         }
         var notices = new ArrayList<Notice>();
@@ -60,17 +58,17 @@ public final class SettingsReader {
 
     private Outcome settings(Map<String, String> line, Map<String, String> environment, List<Notice> notices)
             throws SettingException {
-        var file = line.getOrDefault(CONFIG_FILE, environment.getOrDefault("ETCD_CONFIG_FILE", ""));
+        var file = line.getOrDefault(Setting.CONFIG_FILE.flag(), environment.getOrDefault("ETCD_CONFIG_FILE", ""));
         if (!file.isEmpty()) {
             notices.add(Notice.info(
                     "loaded server configuration, other configuration command line flags and environment variables will be ignored if provided",
                     Map.of("path", file)));
-            var given = YamlFile.parse(flags, text(file));
-            given.put(CONFIG_FILE, file);
+            var given = YamlFile.parse(text(file));
+            given.put(Setting.CONFIG_FILE.flag(), file);
             return run(given, true, notices);
         }
         var given = new LinkedHashMap<>(line);
-        var shadowed = Variables.addTo(given, flags, environment, notices);
+        var shadowed = Variables.addTo(given, environment, notices);
         if (!shadowed.isEmpty()) {
             notices.add(Notice.fatal(
                     "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))",
@@ -109,16 +107,17 @@ public final class SettingsReader {
      * @throws IllegalArgumentException if a value is not well-formed
      */
     MemberSettings completed(Map<String, String> given) {
-        return new MemberSettings(withDefaults(normalized(given), new ArrayList<>()));
+        return Derivation.complete(normalized(given), host, new ArrayList<>());
     }
 
     /** Checks each value separately and returns the normalized values. */
     Map<String, String> normalized(Map<String, String> given) {
         var values = new LinkedHashMap<String, String>();
         given.forEach((name, text) -> {
-            var flag = flags.find(name).orElseThrow(() -> new IllegalArgumentException("no setting named " + name));
+            var setting =
+                    Setting.named(name).orElseThrow(() -> new IllegalArgumentException("no setting named " + name));
             try {
-                values.put(name, flag.normalize(text));
+                values.put(name, FlagSyntax.normalize(setting, text));
             } catch (SettingException e) {
                 throw new IllegalArgumentException(
                         "invalid value \"" + text + "\" for " + name + ": " + e.getMessage(), e);
@@ -136,28 +135,15 @@ public final class SettingsReader {
         }
     }
 
-    private Map<String, String> withDefaults(Map<String, String> given, List<Notice> notices) {
-        var values = new LinkedHashMap<String, String>();
-        flags.all().forEach(flag -> values.put(flag.name(), flag.byDefault()));
-        values.putAll(given);
-        Derivation.apply(values, given.keySet(), flags, host, notices);
-        return values;
-    }
-
     private Outcome.Run run(Map<String, String> given, boolean file, List<Notice> notices) throws SettingException {
-        var settings = new MemberSettings(withDefaults(given, notices));
+        var settings = Derivation.complete(given, host, notices);
         Validation.check(settings, given.keySet(), file);
-        notices.addAll(Validation.warnings(flags, given));
+        notices.addAll(Validation.warnings(given));
         return new Outcome.Run(settings, notices);
     }
 
     /** Returns the settings as fields of a log line: by the names of flags, typed, without secrets. */
     public Map<String, Object> dump(MemberSettings settings) {
-        return SettingsDump.of(settings, flags);
-    }
-
-    /** Returns the names of all flags. */
-    public List<String> names() {
-        return flags.all().stream().map(Flag::name).toList();
+        return SettingsDump.of(settings);
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
-import java.util.List;
 import java.util.TreeSet;
 import org.kvorum.text.Url;
 
@@ -12,11 +11,8 @@ import org.kvorum.text.Url;
 final class UrlList {
     private UrlList() {}
 
-    /** Checks a list and returns it sorted and without repetitions; an empty text is an empty list. */
+    /** Checks a list and returns it sorted and without repetitions. */
     static String normalize(String text) throws SettingException {
-        if (text.isEmpty()) {
-            return text;
-        }
         var urls = new TreeSet<String>();
         for (var part : text.split(",", -1)) {
             urls.add(checked(part));
@@ -30,10 +26,5 @@ final class UrlList {
         } catch (IllegalArgumentException e) {
             throw new SettingException(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Returns the URLs of a checked list. */
-    static List<String> urls(String list) {
-        return list.isEmpty() ? List.of() : List.of(list.split(",", -1));
     }
 }

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.Url;
 
@@ -46,27 +48,32 @@ final class Validation {
     }
 
     private void urls() throws SettingException {
-        for (var flag :
-                List.of("listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls")) {
-            for (var text : settings.list(flag)) {
+        for (var setting : List.of(
+                Setting.LISTEN_PEER_URLS,
+                Setting.LISTEN_CLIENT_URLS,
+                Setting.LISTEN_CLIENT_HTTP_URLS,
+                Setting.LISTEN_METRICS_URLS)) {
+            for (var text : settings.get(setting)) {
                 var url = Url.parse(text);
                 require(url.isSocket() || bindable(url.host()), "expected IP in URL for binding (" + url + ")");
                 require(url.isSocket() || isPort(url.port()), "invalid port in URL for binding (" + url + ")");
             }
         }
-        for (var flag : List.of("initial-advertise-peer-urls", "advertise-client-urls")) {
-            for (var text : settings.list(flag)) {
+        for (var setting : List.of(Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.ADVERTISE_CLIENT_URLS)) {
+            for (var text : settings.get(setting)) {
                 var url = Url.parse(text);
                 boolean named = url.isSocket() || !url.host().isEmpty();
                 require(
                         named,
-                        "--" + flag + " \"" + settings.text(flag) + "\" must be \"host:port\": unexpected empty host ("
+                        setting + " \"" + settings.text(setting) + "\" must be \"host:port\": unexpected empty host ("
                                 + url + ")");
             }
         }
         // With a file, the default stays in effect.
         require(
-                file || !given.contains("listen-client-urls") || given.contains("advertise-client-urls"),
+                file
+                        || !given.contains(Setting.LISTEN_CLIENT_URLS.flag())
+                        || given.contains(Setting.ADVERTISE_CLIENT_URLS.flag()),
                 "--advertise-client-urls is required when --listen-client-urls is set explicitly");
     }
 
@@ -83,24 +90,24 @@ final class Validation {
 
     private void bootstrap() throws SettingException {
         int ways = 0;
-        for (var flag : List.of("initial-cluster", "discovery-srv", "discovery-endpoints")) {
-            ways += given.contains(flag) && !settings.text(flag).isEmpty() ? 1 : 0;
+        for (var setting : List.of(Setting.INITIAL_CLUSTER, Setting.DISCOVERY_SRV, Setting.DISCOVERY_ENDPOINTS)) {
+            ways += given.contains(setting.flag()) && !settings.text(setting).isEmpty() ? 1 : 0;
         }
         require(
                 ways < 2,
                 "multiple discovery or bootstrap flags are set. Choose one of \"initial-cluster\", \"discovery-endpoints\" or \"discovery-srv\"");
         require(
-                settings.text("discovery-endpoints").isEmpty()
-                        == settings.text("discovery-token").isEmpty(),
+                settings.get(Setting.DISCOVERY_ENDPOINTS).isEmpty()
+                        == settings.get(Setting.DISCOVERY_TOKEN).isEmpty(),
                 "both --discovery-endpoints and --discovery-token must be set");
         require(
-                !settings.text("discovery-fallback").equals("proxy"),
+                !settings.get(Setting.DISCOVERY_FALLBACK).equals("proxy"),
                 "v2 proxy is deprecated: --discovery-fallback must be \"exit\"");
     }
 
     private void timing() throws SettingException {
-        long heartbeat = settings.number("heartbeat-interval");
-        long election = settings.number("election-timeout");
+        long heartbeat = settings.get(Setting.HEARTBEAT_INTERVAL);
+        long election = settings.get(Setting.ELECTION_TIMEOUT);
         require(heartbeat > 0, "--heartbeat-interval must be >0 (set to " + heartbeat + "ms)");
         require(election > 0, "--election-timeout must be >0 (set to " + election + "ms)");
         // Divide instead of multiplying, which could overflow.
@@ -112,49 +119,51 @@ final class Validation {
                 election <= ELECTION_TIMEOUT_MILLIS_MAX,
                 "--election-timeout[" + election + "ms] is too long, and should be set less than "
                         + ELECTION_TIMEOUT_MILLIS_MAX + "ms");
+        var hashCheck = settings.get(Setting.COMPACT_HASH_CHECK_TIME);
         require(
-                settings.number("compact-hash-check-time") > 0,
-                "--compact-hash-check-time must be >0 (set to "
-                        + GoDuration.format(Duration.ofNanos(settings.number("compact-hash-check-time"))) + ")");
+                hashCheck.compareTo(Duration.ZERO) > 0,
+                "--compact-hash-check-time must be >0 (set to " + GoDuration.format(hashCheck) + ")");
     }
 
     private void tls() throws SettingException {
-        var min = settings.text("tls-min-version");
-        var max = settings.text("tls-max-version");
+        var min = settings.get(Setting.TLS_MIN_VERSION);
+        var max = settings.get(Setting.TLS_MAX_VERSION);
         require(min.isEmpty() || TLS_VERSIONS.contains(min), "unexpected TLS version \"" + min + "\"");
         require(max.isEmpty() || TLS_VERSIONS.contains(max), "unexpected TLS version \"" + max + "\"");
         require(
                 max.isEmpty() || min.compareTo(max) <= 0,
                 "min version (" + min + ") is greater than max version (" + max + ")");
         require(
-                !min.equals("TLS1.3") || settings.text("cipher-suites").isEmpty(),
+                !min.equals("TLS1.3") || settings.get(Setting.CIPHER_SUITES).isEmpty(),
                 "cipher suites cannot be configured when only TLS1.3 is enabled");
-        for (var suite : settings.list("cipher-suites")) {
+        for (var suite : settings.get(Setting.CIPHER_SUITES)) {
             require(CipherSuites.known(suite), "unexpected TLS cipher suite \"" + suite + "\"");
         }
     }
 
     private void words() throws SettingException {
-        oneOf("auto-compaction-mode", "unknown auto-compaction-mode ", List.of("periodic", "revision"));
-        require(settings.text("logger").equals("zap"), "unknown logger option \"" + settings.text("logger") + "\"");
-        oneOf("log-format", "unknown log format ", List.of("json", "console"));
-        var outputs = settings.list("log-outputs");
+        oneOf(Setting.AUTO_COMPACTION_MODE, "unknown auto-compaction-mode ", List.of("periodic", "revision"));
+        require(
+                settings.get(Setting.LOGGER).equals("zap"),
+                "unknown logger option \"" + settings.get(Setting.LOGGER) + "\"");
+        oneOf(Setting.LOG_FORMAT, "unknown log format ", List.of("json", "console"));
+        var outputs = settings.get(Setting.LOG_OUTPUTS);
         require(!outputs.isEmpty(), "--log-outputs must not be empty: leave it out, or name stderr, stdout or files");
         require(
                 outputs.size() < 2 || !outputs.contains("default"),
                 "multi logoutput for \"default\" is not supported yet");
-        if (settings.enabled("enable-log-rotation")) {
-            LogRotation.check(outputs, settings.text("log-rotation-config-json"));
+        if (settings.get(Setting.ENABLE_LOG_ROTATION)) {
+            LogRotation.check(outputs, settings.get(Setting.LOG_ROTATION_CONFIG_JSON));
         }
-        retention(settings.text("auto-compaction-retention"));
+        retention(settings.get(Setting.AUTO_COMPACTION_RETENTION));
         require(
-                !settings.enabled("memory-mlock"),
+                !settings.get(Setting.MEMORY_MLOCK),
                 "--memory-mlock is not possible, because a Java virtual machine cannot lock its memory; forbid swapping for the"
                         + " process instead, for example with MemorySwapMax=0 in its systemd unit");
     }
 
-    private void oneOf(String flag, String complaint, List<String> words) throws SettingException {
-        require(words.contains(settings.text(flag)), complaint + "\"" + settings.text(flag) + "\"");
+    private void oneOf(Setting<String> setting, String complaint, List<String> words) throws SettingException {
+        require(words.contains(settings.text(setting)), complaint + "\"" + settings.text(setting) + "\"");
     }
 
     /** Checks a number of hours or revisions, or a duration. */
@@ -172,10 +181,9 @@ final class Validation {
     }
 
     private void gates() throws SettingException {
-        var gates = settings.text("feature-gates");
         require(
-                !FeatureGates.enabled(gates, "LeaseCheckpointPersist")
-                        || FeatureGates.enabled(gates, "LeaseCheckpoint"),
+                !settings.enabled(FeatureGate.LEASE_CHECKPOINT_PERSIST)
+                        || settings.enabled(FeatureGate.LEASE_CHECKPOINT),
                 "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
     }
 
@@ -186,20 +194,20 @@ final class Validation {
     }
 
     /** Returns warnings about settings that are only accepted for old start scripts. */
-    static List<Notice> warnings(Flags flags, Map<String, String> given) {
+    static List<Notice> warnings(Map<String, String> given) {
         var notices = new java.util.ArrayList<Notice>();
-        if (given.containsKey("max-snapshots")) {
+        if (given.containsKey(Setting.MAX_SNAPSHOTS.flag())) {
             notices.add(
                     Notice.warn("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8", Map.of()));
         }
-        if (given.containsKey("v2-deprecation")) {
+        if (given.containsKey(Setting.V2_DEPRECATION.flag())) {
             notices.add(Notice.warn(
                     "--v2-deprecation is deprecated: only write-only and write-only-skip-check have an effect",
                     Map.of()));
         }
-        var gone = flags.all().stream()
-                .filter(flag -> flag.stage() == Flag.Stage.GONE && given.containsKey(flag.name()))
-                .map(flag -> "--" + flag.name())
+        var gone = Setting.all().stream()
+                .filter(setting -> setting.group() == Setting.Group.REMOVED && given.containsKey(setting.flag()))
+                .map(Setting::toString)
                 .toList();
         if (!gone.isEmpty()) {
             notices.add(Notice.warn("these flags are no longer supported, and ignored", Map.of("flags", gone)));

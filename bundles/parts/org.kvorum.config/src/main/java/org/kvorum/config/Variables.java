@@ -3,7 +3,9 @@ package org.kvorum.config;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.kvorum.api.member.Setting;
 
 /** Reads flags from environment variables: {@code ETCD_DATA_DIR} sets {@code --data-dir}. */
 final class Variables {
@@ -25,18 +27,18 @@ final class Variables {
      * @throws SettingException if the value of a variable is invalid
      * @return the variable that a flag overrides, or an empty text
      */
-    static String addTo(Map<String, String> given, Flags flags, Map<String, String> environment, List<Notice> notices)
+    static String addTo(Map<String, String> given, Map<String, String> environment, List<Notice> notices)
             throws SettingException {
         var shadowed = new HashSet<String>();
         var used = new HashSet<String>();
-        for (var flag : flags.all()) {
-            var variable = flag.variable();
+        for (var setting : Setting.all()) {
+            var variable = PREFIX + setting.flag().toUpperCase(Locale.ROOT).replace('-', '_');
             var value = environment.getOrDefault(variable, "");
-            if (given.containsKey(flag.name())) {
+            if (given.containsKey(setting.flag())) {
                 shadowed.add(variable);
             } else if (!value.isEmpty() && !variable.equals(VERSION)) {
                 used.add(variable);
-                given.put(flag.name(), checked(flag, variable, value));
+                given.put(setting.flag(), checked(setting, variable, value));
                 notices.add(Notice.info(
                         "recognized and used environment variable",
                         Map.of("variable-name", variable, "variable-value", value)));
@@ -58,9 +60,9 @@ final class Variables {
         return "";
     }
 
-    private static String checked(Flag flag, String variable, String value) throws SettingException {
+    private static String checked(Setting<?> setting, String variable, String value) throws SettingException {
         try {
-            return flag.normalize(value);
+            return FlagSyntax.normalize(setting, value);
         } catch (SettingException e) {
             throw new SettingException("invalid value \"" + value + "\" for " + variable + ": " + e.getMessage());
         }

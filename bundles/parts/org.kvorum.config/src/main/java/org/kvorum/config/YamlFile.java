@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.Setting;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -21,7 +22,7 @@ final class YamlFile {
     private YamlFile() {}
 
     /** Returns the settings in the text of a file. */
-    static Map<String, String> parse(Flags flags, String text) throws SettingException {
+    static Map<String, String> parse(String text) throws SettingException {
         var settings = LoadSettings.builder()
                 .setSchema(new GoYaml())
                 .setAllowDuplicateKeys(true)
@@ -40,11 +41,11 @@ final class YamlFile {
         if (!(root instanceof Map<?, ?> keys)) {
             throw new SettingException("the file must hold keys with values");
         }
-        for (var flag : flags.all()) {
-            var value = flag.yaml().isEmpty() ? null : find(keys, flag.yaml());
+        for (var setting : Setting.all()) {
+            var value = setting.yamlPath().isEmpty() ? null : find(keys, setting.yamlPath());
             // Like etcd, treat an empty text or list as missing.
             if (value != null && !value.equals("") && !value.equals(List.of())) {
-                given.put(flag.name(), checked(flag, value));
+                given.put(setting.flag(), checked(setting, value));
             }
         }
         return given;
@@ -77,22 +78,22 @@ final class YamlFile {
         return keys;
     }
 
-    private static String checked(Flag flag, Object value) throws SettingException {
+    private static String checked(Setting<?> setting, Object value) throws SettingException {
         try {
-            return switch (flag.kind()) {
-                case DURATION -> FlagKind.INT.normalize(whole(value, "a whole number of nanoseconds"));
-                case INT, UINT, UINT32 -> flag.normalize(whole(value, "a whole number"));
+            return switch (setting.type()) {
+                case DURATION -> FlagSyntax.signed(whole(value, "a whole number of nanoseconds"));
+                case INT, UINT, UINT32 -> FlagSyntax.normalize(setting, whole(value, "a whole number"));
                 case BOOL -> {
                     if (!(value instanceof Boolean)) {
                         throw new SettingException("it must be true or false, without quotes");
                     }
                     yield value.toString();
                 }
-                case LIST -> flag.normalize(value instanceof List<?> list ? joined(list) : text(value));
-                case TEXT, LEVEL, URLS, ORIGINS, GATES, V2_STAGE -> flag.normalize(text(value));
+                case LIST -> FlagSyntax.normalize(setting, value instanceof List<?> list ? joined(list) : text(value));
+                case TEXT, LEVEL, URLS, ORIGINS, GATES, V2_STAGE -> FlagSyntax.normalize(setting, text(value));
             };
         } catch (SettingException e) {
-            throw new SettingException("invalid value " + value + " for " + flag.yaml() + ": " + e.getMessage());
+            throw new SettingException("invalid value " + value + " for " + setting.yamlPath() + ": " + e.getMessage());
         }
     }
 

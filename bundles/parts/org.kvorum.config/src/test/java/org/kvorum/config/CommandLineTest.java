@@ -10,27 +10,28 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.member.Setting;
 
 class CommandLineTest {
     @Test
     void flagsTakeOneDashOrTwoAndAnEqualsSignOrNone() {
         var config = settings("-name=a", "--data-dir", "d", "-heartbeat-interval", "50", "--election-timeout=500");
 
-        assertThat(config.text("name")).isEqualTo("a");
-        assertThat(config.text("data-dir")).isEqualTo("d");
-        assertThat(config.number("heartbeat-interval")).isEqualTo(50);
-        assertThat(config.number("election-timeout")).isEqualTo(500);
+        assertThat(config.text(Setting.NAME)).isEqualTo("a");
+        assertThat(config.text(Setting.DATA_DIR)).isEqualTo("d");
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(50);
+        assertThat(config.get(Setting.ELECTION_TIMEOUT)).isEqualTo(500);
     }
 
     @Test
     void theLastOfRepeatedFlagsCounts() {
-        assertThat(settings("--name=a", "--name", "b").text("name")).isEqualTo("b");
+        assertThat(settings("--name=a", "--name", "b").text(Setting.NAME)).isEqualTo("b");
     }
 
     @Test
     void booleansStandAloneAndNeverTakeTheNextArgument() {
-        assertThat(settings("--unsafe-no-fsync").enabled("unsafe-no-fsync")).isTrue();
-        assertThat(settings("--pre-vote=F").enabled("pre-vote")).isFalse();
+        assertThat(settings("--unsafe-no-fsync").get(Setting.UNSAFE_NO_FSYNC)).isTrue();
+        assertThat(settings("--pre-vote=F").get(Setting.PRE_VOTE)).isFalse();
         assertThat(refusal(read(Map.of(), "--pre-vote", "false"))).isEqualTo("\"false\" is not a valid flag");
     }
 
@@ -45,7 +46,9 @@ class CommandLineTest {
         "2h0m0s,7200000000000"
     })
     void durationsBecomeNanoseconds(String text, long nanos) {
-        assertThat(settings("--warning-apply-duration=" + text).number("warning-apply-duration"))
+        assertThat(settings("--warning-apply-duration=" + text)
+                        .get(Setting.WARNING_APPLY_DURATION)
+                        .toNanos())
                 .isEqualTo(nanos);
     }
 
@@ -88,9 +91,8 @@ class CommandLineTest {
     void helpContainsEveryFlag() {
         var help = HelpText.flags();
 
-        for (var group : new Flags().groups()) {
-            assertThat(help).contains("\n" + group.title() + ":\n");
-            group.flags().forEach(flag -> assertThat(help).contains("  --" + flag.name() + " '"));
+        for (var setting : Setting.configurable()) {
+            assertThat(help).contains("\n" + setting.group().title() + ":\n", "  --" + setting.flag() + " '");
         }
     }
 
@@ -99,7 +101,7 @@ class CommandLineTest {
         assertThat(settings(
                                 "--listen-client-urls=http://127.0.0.1:2, http://127.0.0.1:1,http://127.0.0.1:2",
                                 "--advertise-client-urls=http://a:1")
-                        .list("listen-client-urls"))
+                        .get(Setting.LISTEN_CLIENT_URLS))
                 .containsExactly("http://127.0.0.1:1", "http://127.0.0.1:2");
     }
 
@@ -108,11 +110,11 @@ class CommandLineTest {
         var config = settings();
 
         assertThat(config.values()).hasSizeGreaterThan(125);
-        assertThat(config.text("listen-client-urls")).isEqualTo("http://localhost:2379");
-        assertThat(config.text("data-dir")).isEqualTo("default.etcd");
-        assertThat(config.text("initial-cluster")).isEqualTo("default=http://localhost:2380");
-        assertThat(config.number("max-concurrent-streams")).isEqualTo(4294967295L);
-        assertThat(config.duration("grpc-keepalive-interval")).isEqualTo(java.time.Duration.ofHours(2));
-        assertThat(config.text("storage-engine")).isEqualTo("bbolt");
+        assertThat(config.text(Setting.LISTEN_CLIENT_URLS)).isEqualTo("http://localhost:2379");
+        assertThat(config.text(Setting.DATA_DIR)).isEqualTo("default.etcd");
+        assertThat(config.text(Setting.INITIAL_CLUSTER)).isEqualTo("default=http://localhost:2380");
+        assertThat(config.get(Setting.MAX_CONCURRENT_STREAMS)).isEqualTo(4294967295L);
+        assertThat(config.get(Setting.GRPC_KEEPALIVE_INTERVAL)).isEqualTo(java.time.Duration.ofHours(2));
+        assertThat(config.text(Setting.STORAGE_ENGINE)).isEqualTo("bbolt");
     }
 }

@@ -94,8 +94,8 @@ final class MemberDefinitionsTest {
 
         var settings = new MemberDefinitions(given).get("n1").orElseThrow();
 
-        assertThat(settings.text("initial-cluster")).isEqualTo("n1=http://127.0.0.1:1");
-        assertThat(settings.text("data-dir")).isEqualTo("n1.etcd");
+        assertThat(settings.text(Setting.INITIAL_CLUSTER)).isEqualTo("n1=http://127.0.0.1:1");
+        assertThat(settings.text(Setting.DATA_DIR)).isEqualTo("n1.etcd");
         assertThat(settings.get(Setting.CORRUPT_CHECK_TIME)).isEqualTo(Duration.ofMinutes(5));
     }
 

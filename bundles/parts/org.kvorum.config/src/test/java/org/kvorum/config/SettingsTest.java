@@ -12,15 +12,16 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.member.Setting;
 
 class SettingsTest {
     @Test
     void environmentVariablesSetFlags() {
         var config = settings(read(Map.of("ETCD_NAME", "a", "ETCD_UNSAFE_NO_FSYNC", "1", "ETCD_MAX_WALS", "")));
 
-        assertThat(config.text("name")).isEqualTo("a");
-        assertThat(config.enabled("unsafe-no-fsync")).isTrue();
-        assertThat(config.number("max-wals")).isEqualTo(5);
+        assertThat(config.text(Setting.NAME)).isEqualTo("a");
+        assertThat(config.get(Setting.UNSAFE_NO_FSYNC)).isTrue();
+        assertThat(config.get(Setting.MAX_WALS)).isEqualTo(5);
     }
 
     @Test
@@ -47,16 +48,16 @@ class SettingsTest {
     void dataDirAndInitialClusterDependOnTheName() {
         var config = settings("--name=a", "--initial-advertise-peer-urls=http://h:1,http://h:2");
 
-        assertThat(config.text("data-dir")).isEqualTo("a.etcd");
-        assertThat(config.text("initial-cluster")).isEqualTo("a=http://h:1,a=http://h:2");
+        assertThat(config.text(Setting.DATA_DIR)).isEqualTo("a.etcd");
+        assertThat(config.text(Setting.INITIAL_CLUSTER)).isEqualTo("a=http://h:1,a=http://h:2");
     }
 
     @Test
     void aMemberWithAWildcardAddressAdvertisesItsDefaultRoute() {
         var config = settings("--name=a", "--listen-peer-urls=http://0.0.0.0:4");
 
-        assertThat(config.text("initial-advertise-peer-urls")).isEqualTo("http://10.1.2.3:4");
-        assertThat(config.text("initial-cluster")).isEqualTo("a=http://10.1.2.3:4");
+        assertThat(config.text(Setting.INITIAL_ADVERTISE_PEER_URLS)).isEqualTo("http://10.1.2.3:4");
+        assertThat(config.text(Setting.INITIAL_CLUSTER)).isEqualTo("a=http://10.1.2.3:4");
     }
 
     @ParameterizedTest
@@ -95,7 +96,7 @@ class SettingsTest {
         "unixs:///run/a.sock"
     })
     void membersBindToAddressesLocalhostAndSockets(String url) {
-        assertThat(settings("--listen-peer-urls=" + url).list("listen-peer-urls"))
+        assertThat(settings("--listen-peer-urls=" + url).get(Setting.LISTEN_PEER_URLS))
                 .containsExactly(url);
     }
 
@@ -103,7 +104,7 @@ class SettingsTest {
     void refusesSeveralWaysToBootstrap() {
         assertThat(refusal(read(Map.of(), "--initial-cluster=a=http://a:1", "--discovery-srv=example.org")))
                 .startsWith("multiple discovery or bootstrap flags are set.");
-        assertThat(settings("--discovery-srv=example.org").text("initial-cluster"))
+        assertThat(settings("--discovery-srv=example.org").text(Setting.INITIAL_CLUSTER))
                 .isEmpty();
     }
 
@@ -115,7 +116,7 @@ class SettingsTest {
         "--discovery-srv=example.org --discovery-mode=oracle,oracle"
     })
     void theDiscoveryModeDependsOnOtherFlagsUnlessItIsSet(String args, String mode) {
-        assertThat(settings(args.split(" ")).text("discovery-mode")).isEqualTo(mode);
+        assertThat(settings(args.split(" ")).text(Setting.DISCOVERY_MODE)).isEqualTo(mode);
     }
 
     @Test
@@ -148,7 +149,7 @@ class SettingsTest {
     @Test
     void collectiveFeatureGatesAreExpanded() {
         assertThat(settings("--feature-gates=AllBeta=false,FastLeaseKeepAlive=true")
-                        .list("feature-gates"))
+                        .get(Setting.FEATURE_GATES))
                 .containsExactly("FastLeaseKeepAlive=true", "TxnModeWriteWithSharedBuffer=false");
     }
 }

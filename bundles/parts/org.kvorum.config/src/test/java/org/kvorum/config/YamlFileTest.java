@@ -10,21 +10,22 @@ import static org.kvorum.config.FakeHost.yamlOutcome;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.Setting;
 
 class YamlFileTest {
     @Test
     void aFileOverridesFlagsAndVariables() {
         var config = yaml("name: s1\nheartbeat-interval: 50\nsomething-else: 1\n");
 
-        assertThat(config.text("name")).isEqualTo("s1");
-        assertThat(config.number("heartbeat-interval")).isEqualTo(50);
-        assertThat(config.number("max-wals")).isEqualTo(5);
-        assertThat(config.text("initial-cluster")).isEqualTo("s1=http://localhost:2380");
+        assertThat(config.text(Setting.NAME)).isEqualTo("s1");
+        assertThat(config.get(Setting.HEARTBEAT_INTERVAL)).isEqualTo(50);
+        assertThat(config.get(Setting.MAX_WALS)).isEqualTo(5);
+        assertThat(config.text(Setting.INITIAL_CLUSTER)).isEqualTo("s1=http://localhost:2380");
     }
 
     @Test
     void durationsAreWholeNanoseconds() {
-        assertThat(yaml("grpc-keepalive-interval: 5000000000").duration("grpc-keepalive-interval"))
+        assertThat(yaml("grpc-keepalive-interval: 5000000000").get(Setting.GRPC_KEEPALIVE_INTERVAL))
                 .isEqualTo(Duration.ofSeconds(5));
         assertThat(refusal(yamlOutcome("grpc-keepalive-interval: 5s")))
                 .isEqualTo(
@@ -44,14 +45,14 @@ class YamlFileTest {
                 raft-read-timeout: 9000000000
                 """);
 
-        assertThat(config.text("cert-file")).isEqualTo("c.pem");
-        assertThat(config.enabled("client-cert-auth")).isTrue();
-        assertThat(config.list("client-cert-allowed-hostname")).containsExactly("a", "b");
-        assertThat(config.text("peer-cert-file")).isEqualTo("p.pem");
-        assertThat(config.text("peer-cert-allowed-cn")).isEqualTo("x");
-        assertThat(config.enabled("peer-auto-tls")).isTrue();
-        assertThat(config.enabled("socket-reuse-port")).isTrue();
-        assertThat(config.duration("raft-read-timeout")).isEqualTo(Duration.ofSeconds(5));
+        assertThat(config.text(Setting.CERT_FILE)).isEqualTo("c.pem");
+        assertThat(config.get(Setting.CLIENT_CERT_AUTH)).isTrue();
+        assertThat(config.get(Setting.CLIENT_CERT_ALLOWED_HOSTNAME)).containsExactly("a", "b");
+        assertThat(config.text(Setting.PEER_CERT_FILE)).isEqualTo("p.pem");
+        assertThat(config.text(Setting.PEER_CERT_ALLOWED_CN)).isEqualTo("x");
+        assertThat(config.get(Setting.PEER_AUTO_TLS)).isTrue();
+        assertThat(config.get(Setting.SOCKET_REUSE_PORT)).isTrue();
+        assertThat(config.get(Setting.RAFT_READ_TIMEOUT)).isEqualTo(Duration.ofSeconds(5));
     }
 
     @Test
@@ -60,10 +61,10 @@ class YamlFileTest {
                 "{\"log-outputs\": [\"stderr\", \"a.log\"], \"cipher-suites\": [\"TLS_AES_128_GCM_SHA256\"], \"pre-vote\": false,"
                         + " \"listen-client-urls\": \"http://127.0.0.1:1,http://127.0.0.1:2\"}");
 
-        assertThat(config.list("log-outputs")).containsExactly("stderr", "a.log");
-        assertThat(config.text("cipher-suites")).isEqualTo("TLS_AES_128_GCM_SHA256");
-        assertThat(config.enabled("pre-vote")).isFalse();
-        assertThat(config.list("listen-client-urls")).hasSize(2);
+        assertThat(config.get(Setting.LOG_OUTPUTS)).containsExactly("stderr", "a.log");
+        assertThat(config.text(Setting.CIPHER_SUITES)).isEqualTo("TLS_AES_128_GCM_SHA256");
+        assertThat(config.get(Setting.PRE_VOTE)).isFalse();
+        assertThat(config.get(Setting.LISTEN_CLIENT_URLS)).hasSize(2);
     }
 
     @Test
@@ -81,6 +82,6 @@ class YamlFileTest {
 
     @Test
     void anEmptyFileMeansDefaults() {
-        assertThat(yaml("").text("name")).isEqualTo("default");
+        assertThat(yaml("").text(Setting.NAME)).isEqualTo("default");
     }
 }

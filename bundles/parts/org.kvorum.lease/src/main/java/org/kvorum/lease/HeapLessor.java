@@ -165,9 +165,7 @@ final class HeapLessor implements Lessor {
                 }
             }
         }
-        if (options.persistCheckpoints()) {
-            changed.forEach(this::persist);
-        }
+        changed.forEach(this::persist);
     }
 
     @Override

@@ -41,7 +41,7 @@ final class HeapLessorTest {
     private long now = Long.MAX_VALUE - Duration.ofMinutes(1).toNanos();
 
     private Lessor open(boolean checkpoints) {
-        return new HeapLessorFactory().open(backend, new LessorOptions(2, checkpoints, true), () -> now, new Random(1));
+        return new HeapLessorFactory().open(backend, new LessorOptions(2, checkpoints), () -> now, new Random(1));
     }
 
     private Lessor primary() {

@@ -4,10 +4,8 @@ package org.kvorum.transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
@@ -26,22 +24,18 @@ import org.slf4j.LoggerFactory;
 public final class NettyTransportFactory implements TransportFactory {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransportFactory.class);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
-    private static final MemberSettings NO_SETTINGS = new MemberSettings(Map.of(
-            Setting.LISTEN_PEER_URLS.flag(), "",
-            Setting.SOCKET_REUSE_PORT.flag(), "false",
-            Setting.FEATURE_GATES.flag(), ""));
 
     private final Metrics metrics;
     private final MemberSettings settings;
 
     /** Creates a factory for transports without metrics. */
     public NettyTransportFactory() {
-        this(Metrics.none(), NO_SETTINGS);
+        this(Metrics.none(), MemberSettings.DEFAULTS);
     }
 
     /** Creates a factory for transports with metrics. */
     public NettyTransportFactory(Metrics metrics) {
-        this(metrics, NO_SETTINGS);
+        this(metrics, MemberSettings.DEFAULTS);
     }
 
     private NettyTransportFactory(Metrics metrics, MemberSettings settings) {

@@ -95,22 +95,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
         var all = new HashMap<>(Map.of(
                 "name", "m",
                 "data-dir", directory.resolve(Long.toHexString(id)).toString(),
-                "listen-peer-urls", "https://127.0.0.1:0",
-                "cipher-suites", "",
-                "tls-min-version", "TLS1.2",
-                "tls-max-version", "",
-                "self-signed-cert-validity", "1",
-                "feature-gates", "",
-                "socket-reuse-port", "false"));
-        for (var file : List.of("cert-file", "key-file", "client-cert-file", "client-key-file", "trusted-ca-file")) {
-            all.put("peer-" + file, "");
-        }
-        for (var flag : List.of("crl-file", "cert-allowed-cn", "cert-allowed-hostname")) {
-            all.put("peer-" + flag, "");
-        }
-        for (var flag : List.of("auto-tls", "client-cert-auth", "skip-client-san-verification")) {
-            all.put("peer-" + flag, "false");
-        }
+                "listen-peer-urls", "https://127.0.0.1:0"));
         all.putAll(settings);
         var factory = new NettyTransportFactory(metrics).securedBy(new MemberSettings(all));
         return new Node(id, directory, TIMEOUT, List.of(), factory, "https://127.0.0.1:0");

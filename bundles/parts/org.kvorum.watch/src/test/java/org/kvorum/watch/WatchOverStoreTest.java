@@ -47,7 +47,7 @@ final class WatchOverStoreTest {
             var engine = new MemoryEngine().open(new StoreOptions(Path.of("nowhere"), 1 << 20, false));
             var backend = new BufferedBackendFactory().open(engine, false, BackendOptions.DEFAULT, background);
             var leases = new HeapLessorFactory()
-                    .open(backend, new LessorOptions(2, false, false), environment.ticker(), environment.random());
+                    .open(backend, new LessorOptions(2, false), environment.ticker(), environment.random());
             var store = new MvccStoreFactory().open(backend, leases, KvOptions.DEFAULT, background);
             // With small limits, the hub uses all three sources: current events, the feed and the store.
             var hub = LoopWatchHub.open(

@@ -24,8 +24,13 @@ final class LayersTest {
     /** The packages that the basic bundles may use. */
     private static final Set<String> PLAIN = Set.of("java.", "org.kvorum.", "org.jspecify.", "org.osgi.annotation.");
 
-    private static final Set<String> ON_PLAIN_JAVA =
-            Set.of("org.kvorum.bytes", "org.kvorum.text", "org.kvorum.frames", "org.kvorum.raft", "org.kvorum.command", "org.kvorum.api");
+    private static final Set<String> ON_PLAIN_JAVA = Set.of(
+            "org.kvorum.bytes",
+            "org.kvorum.text",
+            "org.kvorum.frames",
+            "org.kvorum.raft",
+            "org.kvorum.command",
+            "org.kvorum.api");
 
     /** A deterministic state machine must not use clocks, threads, files or sockets. */
     private static final Set<String> IMPURE =

@@ -83,7 +83,7 @@ public final class KvorumConfig {
     }
 
     private String name() {
-        return flags.getOrDefault(Setting.NAME.flag(), "default");
+        return flags.getOrDefault(Setting.NAME.flag(), Setting.NAME.byDefault());
     }
 
     /** Sets the URLs for clients, as in {@code http://127.0.0.1:2379}. Port 0 selects a free port at the start. */

@@ -2,7 +2,7 @@
 package org.kvorum.embed;
 
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.kvorum.api.member.MemberSettings;
@@ -42,7 +42,7 @@ final class Settings {
         if (flags.keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
             return config;
         }
-        var name = flags.getOrDefault("name", "default");
+        var name = flags.getOrDefault(Setting.NAME.flag(), Setting.NAME.byDefault());
         var urls = flags.getOrDefault(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), "")
                 .split(",", -1);
         return config.orElse(
@@ -66,20 +66,14 @@ final class Settings {
         var outcome = new SettingsReader(new SystemHost()).read(line, Map.of());
         if (outcome instanceof Outcome.Run run) {
             run.notices().forEach(Settings::log);
+            // On a command line, empty URLs mean the default.
             return config.flags()
                             .getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "")
                             .isEmpty()
-                    ? withoutPeers(run.settings())
+                    ? run.settings().with(Setting.LISTEN_PEER_URLS, List.of())
                     : run.settings();
         }
         throw new KvorumException(reason(outcome));
-    }
-
-    /** Sets an empty peer URL. The command line cannot do this, because an empty flag means the default there. */
-    private static MemberSettings withoutPeers(MemberSettings config) {
-        var values = new HashMap<>(config.values());
-        values.put(Setting.LISTEN_PEER_URLS.flag(), "");
-        return new MemberSettings(values);
     }
 
     private static String reason(Outcome outcome) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.member.Setting;
 import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,9 @@ final class Rehearsal implements Audience {
     List<String> arguments() throws IOException {
         var flags = flags(SINGLE, singleUrl, freeUrl("http"));
         // do not use the operator's configurations, which may define more members
-        flags.put("config-dir", Files.createDirectories(folder.resolve("conf")).toString());
+        flags.put(
+                Setting.CONFIG_DIR.flag(),
+                Files.createDirectories(folder.resolve("conf")).toString());
         return flags.entrySet().stream()
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
                 .toList();
@@ -64,17 +67,18 @@ final class Rehearsal implements Audience {
 
     private Map<String, String> flags(String name, URI clientUrl, URI peerUrl) {
         var flags = new HashMap<String, String>();
-        flags.put("name", name);
-        flags.put("data-dir", folder.resolve(name).toString());
-        flags.put("listen-client-urls", clientUrl.toString());
-        flags.put("advertise-client-urls", clientUrl.toString());
-        flags.put("listen-peer-urls", peerUrl.toString());
-        flags.put("initial-advertise-peer-urls", peerUrl.toString());
-        flags.put("initial-cluster", name + "=" + peerUrl);
-        flags.put("auto-tls", String.valueOf(clientUrl.getScheme().equals("https")));
-        flags.put("peer-auto-tls", String.valueOf(peerUrl.getScheme().equals("https")));
+        flags.put(Setting.NAME.flag(), name);
+        flags.put(Setting.DATA_DIR.flag(), folder.resolve(name).toString());
+        flags.put(Setting.LISTEN_CLIENT_URLS.flag(), clientUrl.toString());
+        flags.put(Setting.ADVERTISE_CLIENT_URLS.flag(), clientUrl.toString());
+        flags.put(Setting.LISTEN_PEER_URLS.flag(), peerUrl.toString());
+        flags.put(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), peerUrl.toString());
+        flags.put(Setting.INITIAL_CLUSTER.flag(), name + "=" + peerUrl);
+        flags.put(Setting.AUTO_TLS.flag(), String.valueOf(clientUrl.getScheme().equals("https")));
+        flags.put(
+                Setting.PEER_AUTO_TLS.flag(), String.valueOf(peerUrl.getScheme().equals("https")));
         // an election on a busy machine would make requests fail
-        flags.put("election-timeout", "5000");
+        flags.put(Setting.ELECTION_TIMEOUT.flag(), "5000");
         return flags;
     }
 
@@ -149,7 +153,7 @@ final class Rehearsal implements Audience {
         for (int i = 0; i < names.size(); i++) {
             var flags = flags(names.get(i), clientUrls.get(i), peerUrls.get(i));
             flags.put(
-                    "initial-cluster",
+                    Setting.INITIAL_CLUSTER.flag(),
                     names.get(0) + "=" + peerUrls.get(0) + "," + names.get(1) + "=" + peerUrls.get(1));
             members(context).define(flags);
         }

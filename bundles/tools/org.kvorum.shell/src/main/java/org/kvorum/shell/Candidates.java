@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.kvorum.api.member.Setting;
 import org.kvorum.cli.Commands;
-import org.kvorum.config.SettingInfo;
 
 /** Completes command lines for the Tab key. Thread-safe. */
 final class Candidates {
@@ -75,7 +75,7 @@ final class Candidates {
             return List.of();
         }
         if (command.equals("config") && WITH_A_FLAG.contains(before.get(0))) {
-            return targets.settings().describe().stream().map(SettingInfo::name).toList();
+            return Setting.configurable().stream().map(Setting::flag).toList();
         }
         return command.equals("storage") && before.get(0).equals("switch") ? engines() : List.of();
     }

@@ -2,7 +2,6 @@
 package org.kvorum.shell;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.FilterValue;
 import org.kvorum.api.member.Setting;
 import org.kvorum.cli.Commands;
+import org.kvorum.config.FlagSyntax;
 import org.kvorum.config.MemberDefinitions;
-import org.kvorum.config.SettingInfo;
-import org.kvorum.text.GoDuration;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -37,7 +35,7 @@ final class ConfigVerb {
     Rows run(String member, Arguments words) {
         return switch (words.next("list")) {
             case "list" -> list(member, words.next(""));
-            case "get" -> list(member, setting(words.last("the name of a flag")).name(), true);
+            case "get" -> list(member, setting(words.last("the name of a flag")).flag(), true);
             case "describe" -> describe(words.next(""));
             case "set" -> set(member, words.required("the name of a flag"), words.last("a value"));
             case "reset" -> reset(member, words.last("the name of a flag"));
@@ -67,27 +65,23 @@ final class ConfigVerb {
         var config = settings.get(member)
                 .orElseThrow(() -> new ShellException("no member " + member + " in this framework"));
         var rows = new Rows("flag", "value", "live");
-        settings.describe().stream()
+        Setting.configurable().stream()
                 .filter(setting ->
-                        exact ? setting.name().equals(word) : setting.name().contains(word))
-                .forEach(setting ->
-                        rows.add(setting.name(), shown(setting, config.text(setting.name())), setting.live()));
+                        exact ? setting.flag().equals(word) : setting.flag().contains(word))
+                .forEach(setting -> rows.add(setting.flag(), FlagSyntax.format(config, setting), setting.isLive()));
         return rows;
     }
 
-    private static String shown(SettingInfo setting, String value) {
-        if (setting.name().endsWith("password") && !value.isEmpty()) {
-            return "***";
-        }
-        return setting.type().equals("duration") ? GoDuration.format(Duration.ofNanos(Long.parseLong(value))) : value;
-    }
-
-    private Rows describe(String word) {
+    private static Rows describe(String word) {
         var rows = new Rows("flag", "type", "default", "live", "help");
-        settings.describe().stream()
-                .filter(setting -> setting.name().contains(word))
-                .forEach(setting ->
-                        rows.add(setting.name(), setting.type(), setting.byDefault(), setting.live(), setting.help()));
+        Setting.configurable().stream()
+                .filter(setting -> setting.flag().contains(word))
+                .forEach(setting -> rows.add(
+                        setting.flag(),
+                        setting.type().word(),
+                        FlagSyntax.defaultOf(setting),
+                        setting.isLive(),
+                        setting.help()));
         return rows;
     }
 
@@ -105,19 +99,19 @@ final class ConfigVerb {
         return change(member, flag, overrides);
     }
 
-    private SettingInfo setting(String flag) {
-        var all = settings.describe();
+    private static Setting<?> setting(String flag) {
+        var all = Setting.configurable();
         return all.stream()
-                .filter(each -> each.name().equals(flag))
+                .filter(each -> each.flag().equals(flag))
                 .findFirst()
                 .orElseThrow(() -> new ShellException("no flag named " + flag
                         + Commands.suggestion(
                                 flag.replaceFirst("^-+", ""),
-                                all.stream().map(SettingInfo::name).toList())));
+                                all.stream().map(Setting::flag).toList())));
     }
 
-    private void requireLive(String flag) {
-        if (!setting(flag).live()) {
+    private static void requireLive(String flag) {
+        if (!setting(flag).isLive()) {
             throw new ShellException(
                     flag + " cannot change while the member runs: set the flag and restart the member");
         }
@@ -141,10 +135,10 @@ final class ConfigVerb {
         var kept = find(member);
         if (kept != null) {
             var properties = kept.getProperties();
-            for (var setting : settings.describe()) {
-                var value = properties == null ? null : properties.get(setting.name());
-                if (value != null && !setting.name().equals("name")) {
-                    overrides.put(setting.name(), text(value));
+            for (var setting : Setting.configurable()) {
+                var value = properties == null ? null : properties.get(setting.flag());
+                if (value != null && !setting.equals(Setting.NAME)) {
+                    overrides.put(setting.flag(), text(value));
                 }
             }
         }
@@ -173,9 +167,9 @@ final class ConfigVerb {
             if (before != null) {
                 properties.putAll(FrameworkUtil.asMap(before));
             }
-            settings.describe().forEach(setting -> properties.remove(setting.name()));
+            Setting.configurable().forEach(setting -> properties.remove(setting.flag()));
             properties.putAll(overrides);
-            properties.put("name", member);
+            properties.put(Setting.NAME.flag(), member);
             kept.updateIfDifferent(FrameworkUtil.asDictionary(properties));
         } catch (IOException e) {
             throw new ShellException(

@@ -93,10 +93,10 @@ final class MemberConnections implements Connections {
     }
 
     private SslContext tls() {
-        boolean forClients = !settings.text("client-cert-file").isEmpty();
+        boolean forClients = !settings.get(Setting.CLIENT_CERT_FILE).isEmpty();
         var files = new TlsFiles(
-                forClients ? settings.text("client-cert-file") : settings.get(Setting.CERT_FILE),
-                forClients ? settings.text("client-key-file") : settings.get(Setting.KEY_FILE),
+                forClients ? settings.get(Setting.CLIENT_CERT_FILE) : settings.get(Setting.CERT_FILE),
+                forClients ? settings.get(Setting.CLIENT_KEY_FILE) : settings.get(Setting.KEY_FILE),
                 settings.get(Setting.TRUSTED_CA_FILE),
                 "");
         try {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
+import java.util.Arrays;
+import org.kvorum.frames.FrameInput;
 import org.kvorum.frames.HeaderDecoder;
 import org.kvorum.frames.Http2Error;
-import org.kvorum.frames.FrameInput;
-import java.util.Arrays;
 
 /**
  * Decodes the heads of the requests of one connection.

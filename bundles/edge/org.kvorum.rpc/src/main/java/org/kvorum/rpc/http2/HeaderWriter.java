@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.Hpack;
-import org.kvorum.frames.FrameOutput;
-import org.kvorum.frames.Frames;
 import java.nio.charset.StandardCharsets;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
+import org.kvorum.frames.Hpack;
 
 /**
  * Writes the headers and trailers of responses (HPACK, RFC 7541). One object for each connection; the frames must be

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.Http2Error;
-import org.kvorum.frames.FrameInput;
-import org.kvorum.frames.Frames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -26,6 +23,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.Frames;
+import org.kvorum.frames.Http2Error;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.sockets.Defects;
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.FrameOutput;
-import org.kvorum.frames.FrameInput;
 import io.netty.channel.Channel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.FrameOutput;
 import org.kvorum.rpc.call.ClientMemory;
 import org.kvorum.rpc.call.RequestBytes;
 

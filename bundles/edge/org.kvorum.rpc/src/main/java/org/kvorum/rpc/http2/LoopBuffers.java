@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.FrameOutput;
-import org.kvorum.frames.FrameInput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.FastThreadLocal;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.FrameOutput;
 
 /**
  * The buffers that all connections of one event loop share. A connection uses them only while it handles an event, so

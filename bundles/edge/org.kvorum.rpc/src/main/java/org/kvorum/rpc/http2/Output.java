@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.FrameOutput;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameOutput;
 
 /** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
 final class Output {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.FrameOutput;
-import org.kvorum.frames.Frames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
 import org.kvorum.rpc.call.ClientMemory;
 
 /** A client of one connection, without a socket. It sends any frames, and records all frames of the server as text. */

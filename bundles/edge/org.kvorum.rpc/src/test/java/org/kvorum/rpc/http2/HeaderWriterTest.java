@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.FrameOutput;
-import org.kvorum.frames.Frames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -12,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
 
 final class HeaderWriterTest {
     private final HeaderWriter writer = new HeaderWriter();

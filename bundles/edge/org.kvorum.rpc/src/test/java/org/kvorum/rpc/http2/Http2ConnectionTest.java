@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.http2;
 
-import org.kvorum.frames.Frames;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.Frames;
 import org.kvorum.rpc.call.ClientMemory;
 
 final class Http2ConnectionTest {

@@ -4,11 +4,11 @@ package org.kvorum.server.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvOptions;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
@@ -34,10 +34,6 @@ public final class ServerSettings {
      */
     private static final int REQUEST_COPIES = 12;
 
-    /** etcd's default limit. Every member accepts requests of this size, even with a small heap. */
-    private static final long REQUEST_BYTES_DEFAULT = 1_572_864;
-
-    private static final long QUOTA_BYTES_DEFAULT = 2L << 30;
     private static final long WAL_SEGMENT_BYTES = 64_000_000;
     private static final long MIB = 1L << 20;
 
@@ -45,7 +41,6 @@ public final class ServerSettings {
     private static final long TXN_ANSWER_BYTES_MIN = 9 * MIB;
 
     private static final int BCRYPT_COST_MIN = 4;
-    private static final int BCRYPT_COST_DEFAULT = 10;
     private static final int BCRYPT_COST_MAX = 31;
 
     /** The lowest supported version of other members. */
@@ -57,60 +52,14 @@ public final class ServerSettings {
     private static final Duration PEER_DIAL_TIMEOUT_BASE = Duration.ofSeconds(1);
 
     private volatile MemberSettings config;
-    private volatile Parsed parsed;
-
-    /**
-     * The settings that are read for each request, so that their text is parsed only once. Several threads may do it at
-     * the same time, with the same result.
-     */
-    private static final class Parsed {
-        private final MemberSettings config;
-        private @Nullable Long quotaBytes;
-        private @Nullable Long requestBytesMax;
-        private @Nullable Duration warningApplyDuration;
-
-        Parsed(MemberSettings config) {
-            this.config = config;
-        }
-
-        long quotaBytes() {
-            var known = quotaBytes;
-            if (known == null) {
-                long bytes = config.get(Setting.QUOTA_BACKEND_BYTES);
-                known = bytes == 0 ? QUOTA_BYTES_DEFAULT : bytes;
-                quotaBytes = known;
-            }
-            return known;
-        }
-
-        long requestBytesMax() {
-            var known = requestBytesMax;
-            if (known == null) {
-                known = config.get(Setting.MAX_REQUEST_BYTES);
-                requestBytesMax = known;
-            }
-            return known;
-        }
-
-        Duration warningApplyDuration() {
-            var known = warningApplyDuration;
-            if (known == null) {
-                known = config.get(Setting.WARNING_APPLY_DURATION);
-                warningApplyDuration = known;
-            }
-            return known;
-        }
-    }
 
     public ServerSettings(MemberSettings config) {
         this.config = config;
-        this.parsed = new Parsed(config);
     }
 
     /** Replaces the settings. */
     public void renew(MemberSettings next) {
         config = next;
-        parsed = new Parsed(next);
     }
 
     public MemberSettings config() {
@@ -135,7 +84,7 @@ public final class ServerSettings {
 
     /** Returns whether keys of the v2 store may be dropped. */
     public boolean dropsV2Keys() {
-        return "write-only-skip-check".equals(config.values().get("v2-deprecation"));
+        return config.get(Setting.V2_DEPRECATION).equals("write-only-skip-check");
     }
 
     public Path snapDirectory() {
@@ -189,9 +138,8 @@ public final class ServerSettings {
     public AuthOptions auth() {
         long cost = config.get(Setting.BCRYPT_COST);
         return new AuthOptions(
-                config.get(Setting.AUTH_TOKEN),
-                Duration.ofSeconds(config.get(Setting.AUTH_TOKEN_TTL)),
-                BCRYPT_COST_MIN <= cost && cost <= BCRYPT_COST_MAX ? (int) cost : BCRYPT_COST_DEFAULT);
+                config.get(Setting.AUTH_TOKEN), Duration.ofSeconds(config.get(Setting.AUTH_TOKEN_TTL)), (int)
+                        (BCRYPT_COST_MIN <= cost && cost <= BCRYPT_COST_MAX ? cost : Setting.BCRYPT_COST.byDefault()));
     }
 
     public Duration heartbeat() {
@@ -243,16 +191,17 @@ public final class ServerSettings {
      * again at each start.
      */
     public int requestBytesMax(MemoryBudget memory) {
-        return requestBytesMax(parsed.requestBytesMax(), memory.heapBytes());
+        return requestBytesMax(config.get(Setting.MAX_REQUEST_BYTES), memory.heapBytes());
     }
 
     public static int requestBytesMax(long configured, long heapBytes) {
-        long bearable = Math.max(REQUEST_BYTES_DEFAULT, heapBytes / REQUEST_COPIES);
+        // Every member accepts requests of the default size, even with a small heap.
+        long bearable = Math.max(Setting.MAX_REQUEST_BYTES.byDefault(), heapBytes / REQUEST_COPIES);
         return (int) Math.min(configured, Math.min(REQUEST_BYTES_MAX, bearable));
     }
 
     public Duration warningApplyDuration() {
-        return parsed.warningApplyDuration();
+        return config.get(Setting.WARNING_APPLY_DURATION);
     }
 
     public long bootstrapDefragThresholdBytes() {
@@ -261,7 +210,7 @@ public final class ServerSettings {
 
     /** Returns the maximum size of the database; negative for no limit. */
     public long quotaBytes() {
-        return parsed.quotaBytes();
+        return config.quotaBytes();
     }
 
     public TransportOptions transport(long memberId, long clusterId) {
@@ -326,7 +275,7 @@ public final class ServerSettings {
         return config.get(Setting.ADVERTISE_CLIENT_URLS);
     }
 
-    public boolean featureEnabled(String gate, boolean byDefault) {
-        return config.featureEnabled(gate, byDefault);
+    public boolean enabled(FeatureGate gate) {
+        return config.enabled(gate);
     }
 }

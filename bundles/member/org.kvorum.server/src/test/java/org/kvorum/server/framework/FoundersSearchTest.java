@@ -16,6 +16,7 @@ import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.env.system.SystemEnvironment;
 import org.osgi.framework.ServiceReference;
 
@@ -89,7 +90,7 @@ final class FoundersSearchTest {
 
         assertThat(found)
                 .singleElement()
-                .extracting(config -> config.text("initial-cluster"))
+                .extracting(config -> config.get(Setting.INITIAL_CLUSTER))
                 .isEqualTo("m=http://h:1");
     }
 

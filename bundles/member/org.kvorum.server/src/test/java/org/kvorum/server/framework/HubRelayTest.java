@@ -61,11 +61,7 @@ final class HubRelayTest {
             .open(
                     backend,
                     new HeapLessorFactory()
-                            .open(
-                                    backend,
-                                    new LessorOptions(2, false, false),
-                                    environment.ticker(),
-                                    environment.random()),
+                            .open(backend, new LessorOptions(2, false), environment.ticker(), environment.random()),
                     KvOptions.DEFAULT,
                     background);
     private final HubRelay relay = new HubRelay();

@@ -401,7 +401,7 @@ class SnapshotInstallerTest {
             files.stores().keepOnly(newest.name());
             backend = new BufferedBackend(newest.store(), engine.durable(), BackendOptions.DEFAULT, commitLoop);
             lessor = new HeapLessorFactory(Metrics.none())
-                    .open(backend, new LessorOptions(1, false, false), environment.ticker(), environment.random());
+                    .open(backend, new LessorOptions(1, false), environment.ticker(), environment.random());
             store = new MvccStoreFactory().open(backend, lessor, KvOptions.DEFAULT, background);
             hub = new LoopWatchHubFactory(Metrics.none())
                     .open(store, new WatchOptions(Duration.ofMinutes(1), 1 << 20), environment, watchLoop);

@@ -203,23 +203,16 @@ final class EtcdDiscoveryTest {
 
     private CompletableFuture<DiscoveredCluster> search(String name, String... flags) {
         var values = new HashMap<>(Map.of(
-                "name", name,
-                "initial-advertise-peer-urls", "http://" + name + ":2380",
-                "initial-cluster-state", "new",
-                "discovery-endpoints", service.endpoint(),
-                "discovery-token", "t",
-                "discovery-dial-timeout", "2000000000",
-                "discovery-request-timeout", "5000000000",
-                "discovery-keepalive-time", "2000000000",
-                "discovery-keepalive-timeout", "6000000000"));
-        values.putAll(Map.of(
-                "discovery-insecure-transport", "true",
-                "discovery-insecure-skip-tls-verify", "false",
-                "discovery-cert", "",
-                "discovery-key", "",
-                "discovery-cacert", "",
-                "discovery-user", "",
-                "discovery-password", ""));
+                "name",
+                name,
+                "initial-advertise-peer-urls",
+                "http://" + name + ":2380",
+                "initial-cluster-state",
+                "new",
+                "discovery-endpoints",
+                service.endpoint(),
+                "discovery-token",
+                "t"));
         for (var flag : flags) {
             int equals = flag.indexOf('=');
             values.put(flag.substring(2, equals), flag.substring(equals + 1));

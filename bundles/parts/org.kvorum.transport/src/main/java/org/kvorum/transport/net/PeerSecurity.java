@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.tls.AddressCheck;
@@ -100,7 +101,7 @@ public final class PeerSecurity implements AutoCloseable {
      */
     @Nullable
     InetAddress localAddress() {
-        if (!settings.featureEnabled("SetMemberLocalAddr", false)) {
+        if (!settings.enabled(FeatureGate.SET_MEMBER_LOCAL_ADDR)) {
             return null;
         }
         return settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS).stream()

@@ -6,6 +6,5 @@ package org.kvorum.api.lease;
  *
  * @param minTtlSeconds the minimum time to live
  * @param checkpoints whether remaining times are replicated
- * @param persistCheckpoints whether remaining times are stored in the lease record
  */
-public record LessorOptions(long minTtlSeconds, boolean checkpoints, boolean persistCheckpoints) {}
+public record LessorOptions(long minTtlSeconds, boolean checkpoints) {}

@@ -3,24 +3,98 @@ package org.kvorum.api.member;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The effective settings of a member, by the names of etcd's flags. Every known flag has a value, which has been
- * validated.
+ * The effective settings of a member: a value for each {@link Setting}, parsed once. Immutable and thread-safe.
  *
- * @param values flag names to values, as text
+ * <p>The <em>normalized text</em> of a value has numbers in decimal, durations in nanoseconds, and lists with commas.
  */
-public record MemberSettings(Map<String, String> values) {
-    public MemberSettings {
-        values = java.util.Collections.unmodifiableMap(new TreeMap<>(values));
+public final class MemberSettings {
+    /** The default of each flag. */
+    public static final MemberSettings DEFAULTS = new MemberSettings(Map.of());
+
+    private static final long QUOTA_BYTES_DEFAULT = 2L << 30;
+
+    private final Object[] values;
+
+    /**
+     * Parses settings. It does not check that they fit together: {@code org.kvorum.config} does that.
+     *
+     * @param given names of flags with normalized text; the other flags have their defaults
+     * @throws IllegalArgumentException if a flag is unknown, or a number is not well-formed
+     */
+    public MemberSettings(Map<String, String> given) {
+        values = new Object[Setting.all().size()];
+        for (var setting : Setting.all()) {
+            values[setting.index] = setting.byDefault();
+        }
+        for (var entry : given.entrySet()) {
+            var setting = Setting.named(entry.getKey())
+                    .orElseThrow(() -> new IllegalArgumentException("no setting named " + entry.getKey()));
+            values[setting.index] = parse(setting.type(), entry.getValue());
+        }
     }
 
-    /** Returns the value of a setting. */
+    private MemberSettings(Object[] values) {
+        this.values = values;
+    }
+
+    private static Object parse(Setting.Type type, String text) {
+        return switch (type) {
+            case TEXT, LEVEL, V2_STAGE -> text;
+            case BOOL -> Boolean.valueOf(text);
+            case INT, UINT, UINT32 -> Long.valueOf(text);
+            case DURATION -> Duration.ofNanos(Long.parseLong(text));
+            case LIST, URLS, ORIGINS, GATES -> text.isEmpty() ? List.of() : List.of(text.split(","));
+        };
+    }
+
+    /** Returns the value of a setting. This reads an array, so it may be called for each request. */
+    @SuppressWarnings("unchecked") // each value has the type of its setting
     public <T> T get(Setting<T> setting) {
-        return setting.reader().apply(text(setting));
+        return (T) values[setting.index];
+    }
+
+    /** Returns a copy in which one setting has another value, which must be immutable. */
+    public <T> MemberSettings with(Setting<T> setting, T value) {
+        var changed = values.clone();
+        changed[setting.index] = value;
+        return new MemberSettings(changed);
+    }
+
+    /** Returns whether a feature gate is on. */
+    public boolean enabled(FeatureGate gate) {
+        boolean flipped = get(Setting.FEATURE_GATES).contains(gate.key() + "=" + !gate.byDefault());
+        return flipped != gate.byDefault();
+    }
+
+    /** Returns the normalized text of a setting. */
+    public String text(Setting<?> setting) {
+        Object value = get(setting);
+        if (value instanceof List<?> list) {
+            return String.join(",", list.toArray(new String[0]));
+        }
+        return String.valueOf(value instanceof Duration duration ? duration.toNanos() : value);
+    }
+
+    /** Returns the normalized text of all settings, sorted by the names of their flags. It includes secrets. */
+    public Map<String, String> values() {
+        var texts = new TreeMap<String, String>();
+        for (var setting : Setting.all()) {
+            texts.put(setting.flag(), text(setting));
+        }
+        return texts;
+    }
+
+    /** Returns the maximum size of the store in bytes; negative for no limit. */
+    public long quotaBytes() {
+        long bytes = get(Setting.QUOTA_BACKEND_BYTES);
+        return bytes == 0 ? QUOTA_BYTES_DEFAULT : bytes;
     }
 
     /** Returns the directory for all files of the member. Without {@code --data-dir}, it is named after the member. */
@@ -42,47 +116,13 @@ public record MemberSettings(Map<String, String> values) {
         return dataDirectory.resolve("member").resolve("kvorum");
     }
 
-    /** Returns a setting as text. */
-    public String text(Setting<?> setting) {
-        return text(setting.flag());
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof MemberSettings settings && Arrays.equals(values, settings.values);
     }
 
-    /** Returns the value of any flag as text, for flags that have no {@link Setting}. */
-    public String text(String flag) {
-        var value = values.get(flag);
-        if (value == null) {
-            throw new IllegalArgumentException("no setting named " + flag);
-        }
-        return value;
-    }
-
-    /** Returns a setting as a whole number. */
-    public long number(String flag) {
-        return get(Setting.number(flag));
-    }
-
-    /** Returns a boolean setting. */
-    public boolean enabled(String flag) {
-        return get(Setting.bool(flag));
-    }
-
-    /** Returns whether a feature gate of etcd is on. */
-    public boolean featureEnabled(String gate, boolean byDefault) {
-        for (var setting : get(Setting.FEATURE_GATES)) {
-            if (setting.strip().startsWith(gate + "=")) {
-                return Boolean.parseBoolean(setting.strip().substring(gate.length() + 1));
-            }
-        }
-        return byDefault;
-    }
-
-    /** Returns a duration; the value is stored in nanoseconds. */
-    public Duration duration(String flag) {
-        return get(Setting.duration(flag));
-    }
-
-    /** Returns a comma-separated list; empty if the setting is. */
-    public List<String> list(String flag) {
-        return get(Setting.list(flag));
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(values);
     }
 }

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.config;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Locale;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.text.GoDuration;
+
+/** Converts between the values that operators write and the normalized text of {@link MemberSettings}. */
+public final class FlagSyntax {
+    private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
+    private static final BigInteger UNSIGNED_MAX = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
+
+    private FlagSyntax() {}
+
+    /** Returns a setting as on a command line; a password is hidden. */
+    public static String format(MemberSettings settings, Setting<?> setting) {
+        if (settings.get(setting) instanceof Duration duration) {
+            return GoDuration.format(duration);
+        }
+        var text = settings.text(setting);
+        return setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty() ? "***" : text;
+    }
+
+    /** Returns the default of a flag as on a command line. */
+    public static String defaultOf(Setting<?> setting) {
+        return format(MemberSettings.DEFAULTS, setting);
+    }
+
+    /** Checks a value from an operator and returns its normalized text. */
+    static String normalize(Setting<?> setting, String text) throws SettingException {
+        if (!setting.choices().isEmpty() && !setting.choices().contains(text)) {
+            throw new SettingException("invalid value");
+        }
+        return switch (setting.type()) {
+            case TEXT -> text;
+            case LEVEL -> level(text);
+            case V2_STAGE -> v2Stage(text);
+            case BOOL -> bool(text);
+            case INT -> signed(text);
+            case UINT ->
+                whole(text, BigInteger.ZERO, UNSIGNED_MAX).min(LONG_MAX).toString();
+            case UINT32 ->
+                whole(text, BigInteger.ZERO, BigInteger.valueOf(0xFFFF_FFFFL)).toString();
+            case DURATION -> duration(text);
+            case LIST -> list(text);
+            // Templates contain empty URLs for unset values.
+            case URLS -> text.isEmpty() ? defaultOf(setting) : UrlList.normalize(text);
+            case ORIGINS -> origins(text);
+            case GATES -> FeatureGates.normalize(text);
+        };
+    }
+
+    static String bool(String text) throws SettingException {
+        return switch (text) {
+            case "1", "t", "T", "true", "TRUE", "True" -> "true";
+            case "0", "f", "F", "false", "FALSE", "False" -> "false";
+            default -> throw new SettingException("parse error");
+        };
+    }
+
+    static String signed(String text) throws SettingException {
+        return whole(text, BigInteger.valueOf(Long.MIN_VALUE), LONG_MAX).toString();
+    }
+
+    private static BigInteger whole(String text, BigInteger min, BigInteger max) throws SettingException {
+        var number = GoInteger.parse(text).orElseThrow(() -> new SettingException("parse error"));
+        // For unsigned numbers, Go accepts no sign, not even a plus.
+        if (min.signum() == 0 && !Character.isDigit(text.charAt(0))) {
+            throw new SettingException("parse error");
+        }
+        if (number.compareTo(min) < 0 || number.compareTo(max) > 0) {
+            throw new SettingException("value out of range");
+        }
+        return number;
+    }
+
+    private static String duration(String text) throws SettingException {
+        try {
+            return Long.toString(GoDuration.parse(text).toNanos());
+        } catch (IllegalArgumentException e) {
+            throw new SettingException("parse error");
+        }
+    }
+
+    private static String level(String text) throws SettingException {
+        var level = text.toLowerCase(Locale.ROOT);
+        return switch (level) {
+            case "" -> Setting.LOG_LEVEL.byDefault();
+            case "warning" -> "warn";
+            case "debug", "info", "warn", "error", "dpanic", "panic", "fatal" -> level;
+            default -> throw new SettingException("unrecognized level: \"" + text + "\"");
+        };
+    }
+
+    /** As in etcd 3.7, all stages but one have the same meaning. */
+    private static String v2Stage(String text) throws SettingException {
+        return switch (text) {
+            case "write-only-skip-check" -> text;
+            case "write-only", "write-only-drop-data", "gone" -> Setting.V2_DEPRECATION.byDefault();
+            default -> throw new SettingException("invalid value \"" + text + "\"");
+        };
+    }
+
+    private static String list(String text) {
+        var parts = new LinkedHashSet<String>();
+        for (var part : text.split(",", -1)) {
+            if (!part.isBlank()) {
+                parts.add(part.strip());
+            }
+        }
+        return String.join(",", parts);
+    }
+
+    private static String origins(String text) throws SettingException {
+        if (text.isEmpty()) {
+            throw new SettingException("it must be * or URLs");
+        }
+        return text.equals("*") ? text : UrlList.normalize(text);
+    }
+}
