@@ -13,5 +13,5 @@
   <artifactId>org.kvorum.text</artifactId>
 
   <name>org.kvorum.text</name>
-  <description>Text as Go writes it: durations and JSON strings</description>
+  <description>Text as Go writes it: durations, JSON strings and log files</description>
 </project>

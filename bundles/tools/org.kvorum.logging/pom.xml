@@ -18,4 +18,11 @@
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.text</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
+import org.kvorum.text.GoDuration;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -32,7 +33,7 @@ final class JsonText {
         } else if (value instanceof Object[] values) {
             array(Arrays.asList(values));
         } else if (value instanceof Duration duration) {
-            string(DurationText.of(duration));
+            string(GoDuration.format(duration));
         } else {
             string(value.toString());
         }

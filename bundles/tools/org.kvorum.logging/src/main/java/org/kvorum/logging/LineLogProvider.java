@@ -70,10 +70,9 @@ public final class LineLogProvider implements SLF4JServiceProvider {
 
     private static LogOutput file(Path path, String rotation) {
         try {
-            return rotation.isEmpty()
-                    ? LogOutput.of(Files.newOutputStream(
-                            path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND))
-                    : new RotatingFile(path, RotatingFile.Rotation.of(rotation), InstantSource.system());
+            return LogOutput.of(rotation.isEmpty()
+ ? Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+ : LogBackups.open(path, rotation, InstantSource.system()));
         } catch (IOException e) {
             // The launcher could open the file before. If it is gone now, write to standard error, so that the log is
             // not lost.

@@ -205,6 +205,9 @@ class LineLoggerTest {
         "PT-1S,-1s"
     })
     void durationsAreShort(String duration, String text) {
-        assertThat(DurationText.of(Duration.parse(duration))).isEqualTo(text);
+        var json = new StringBuilder();
+new JsonText(json).value(Duration.parse(duration));
+
+assertThat(json).hasToString('"' + text + '"');
     }
 }

@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
+import org.kvorum.text.RotatingFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * The output of an audit log: a file with its predecessors {@code FILE.1}, {@code FILE.2} and so on, the standard
@@ -21,22 +19,16 @@ final class AuditFile implements AutoCloseable {
     private static final String STANDARD_OUTPUT = "stdout";
     private static final String JOURNAL = "journal";
 
-    private final Path path;
-    private final long bytesMax;
-    private final int filesMax;
-    private final boolean rotates;
-    private OutputStream out;
-    private long size;
+    private final boolean standardOutput;
+    private final OutputStream out;
 
     AuditFile(String name, AuditPolicy policy) throws IOException {
-        this.path = Path.of(name);
-        this.bytesMax = (long) policy.fileMegabytes() << 20;
-        this.filesMax = policy.files();
-        this.rotates = !name.equals(STANDARD_OUTPUT) && !name.equals(JOURNAL);
+        this.standardOutput = name.equals(STANDARD_OUTPUT);
         this.out = switch (name) {
             case STANDARD_OUTPUT -> new FileOutputStream(FileDescriptor.out);
             case JOURNAL -> journal();
-            default -> append();
+            // The lines contain the names of keys and users.
+default -> new RotatingFile(Path.of(name), (long) policy.fileMegabytes() << 20, true, full -> shift(full, policy.files()));
         };
     }
 
@@ -49,29 +41,12 @@ final class AuditFile implements AutoCloseable {
                 .getOutputStream();
     }
 
-    private OutputStream append() throws IOException {
-        // The lines contain the names of keys and users. An existing file keeps the mode that its operator has chosen.
-        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)
-                && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
-        var opened = Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        size = Files.size(path);
-        return opened;
-    }
-
     void write(String line) throws IOException {
-        var bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
-        if (rotates && size > 0 && size + bytes.length > bytesMax) {
-            rotate();
-        }
-        out.write(bytes);
+        out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
-        size += bytes.length;
     }
 
-    private void rotate() throws IOException {
-        out.close();
+    private static void shift(Path path, int filesMax) throws IOException {
         for (int i = filesMax - 1; i > 0; i--) {
             var older = i == 1 ? path : path.resolveSibling(path.getFileName() + "." + (i - 1));
             if (Files.exists(older)) {
@@ -82,12 +57,11 @@ final class AuditFile implements AutoCloseable {
         if (filesMax <= 1) {
             Files.deleteIfExists(path);
         }
-        out = append();
     }
 
     @Override
     public void close() throws IOException {
-        if (!path.toString().equals(STANDARD_OUTPUT)) {
+        if (!standardOutput) {
             out.close();
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
+import org.kvorum.text.RotatingFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RotatingFileTest {
+class LogBackupsTest {
     private static final byte[] LINE = ("x".repeat(1023) + "\n").getBytes(StandardCharsets.UTF_8);
 
     @TempDir
@@ -72,12 +73,12 @@ class RotatingFileTest {
     }
 
     private RotatingFile open(String json) throws IOException {
-        return new RotatingFile(directory.resolve("kvorum.log"), RotatingFile.Rotation.of(json), () -> now);
+        return LogBackups.open(directory.resolve("kvorum.log"), json, () -> now);
     }
 
     private static void write(RotatingFile file, int lines) throws IOException {
         for (int i = 0; i < lines; i++) {
-            file.write(LogLevel.INFO, LINE);
+            file.write(LINE);
         }
     }
 

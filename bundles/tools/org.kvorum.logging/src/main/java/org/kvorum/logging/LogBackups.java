@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
+import org.kvorum.text.RotatingFile;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -23,11 +22,10 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log file that is renamed when it is full. Old files have the time in their names, as those of etcd:
- * {@code kvorum-2026-01-31T12-00-00.000.log}. One thread at a time; a thread of its own compresses and deletes old
- * files.
+ * The old files of the log. They have the time in their names, as those of etcd:
+ * {@code kvorum-2026-01-31T12-00-00.000.log}. A thread of its own compresses and deletes them.
  */
-final class RotatingFile implements LogOutput {
+final class LogBackups implements RotatingFile.Backups {
     private static final String TIME = "yyyy-MM-dd'T'HH-mm-ss.SSS";
     private static final String COMPRESSED = ".gz";
     private static final long MEGABYTE = 1 << 20;
@@ -38,8 +36,6 @@ final class RotatingFile implements LogOutput {
     private final InstantSource clock;
     private final DateTimeFormatter times;
     private final Object cleaning = new Object();
-    private OutputStream stream;
-    private long size;
 
     /**
      * The limits.
@@ -50,7 +46,7 @@ final class RotatingFile implements LogOutput {
      * @param localTime whether the names of old files contain the local time instead of UTC
      * @param compress whether old files are compressed
      */
-    record Rotation(long bytesMax, long daysMax, long filesMax, boolean localTime, boolean compress) {
+    private record Rotation(long bytesMax, long daysMax, long filesMax, boolean localTime, boolean compress) {
         /** Reads the value of {@code --log-rotation-config-json}, which has been checked. */
         static Rotation of(String json) {
             long megabytes = number(json, "maxsize");
@@ -74,39 +70,23 @@ final class RotatingFile implements LogOutput {
         }
     }
 
-    RotatingFile(Path path, Rotation rotation, InstantSource clock) throws IOException {
+    private LogBackups(Path path, Rotation rotation, InstantSource clock) {
         this.path = path;
         this.rotation = rotation;
         this.clock = clock;
         this.times = DateTimeFormatter.ofPattern(TIME, Locale.ROOT)
                 .withZone(rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC);
-        this.stream = open();
-        this.size = Files.size(path);
     }
 
-    private OutputStream open() throws IOException {
-        return Files.newOutputStream(
-                path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
+    /** Opens a log file that is rotated as {@code --log-rotation-config-json} says. */
+    static RotatingFile open(Path path, String json, InstantSource clock) throws IOException {
+        var rotation = Rotation.of(json);
+        return new RotatingFile(path, rotation.bytesMax(), false, new LogBackups(path, rotation, clock));
     }
 
     @Override
-    public void write(LogLevel level, byte[] line) throws IOException {
-        if (0 < size && rotation.bytesMax() < size + line.length) {
-            rotate();
-        }
-        stream.write(line);
-        size += line.length;
-    }
-
-    private void rotate() throws IOException {
-        stream.close();
-        try {
-            Files.move(path, path.resolveSibling(name(clock.instant())), StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            // If the file cannot be renamed, it grows further. This is better than no log.
-            stream = open();
-            size = Files.size(path);
-        }
+    public void add(Path full) throws IOException {
+        Files.move(full, full.resolveSibling(name(clock.instant())), StandardCopyOption.REPLACE_EXISTING);
         var cleaner = new Thread(
                 () -> {
                     synchronized (cleaning) {
