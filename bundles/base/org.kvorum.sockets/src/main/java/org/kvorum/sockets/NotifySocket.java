@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * Sends state messages to a service manager such as systemd: datagrams to a Unix socket, which the JDK does not
  * support.
  */
-public final class NotifySocket {
+final class NotifySocket {
     /**
      * A long timeout: systemd kills a service that does not report its start, and loading Netty takes long on a busy
      * machine.
@@ -34,7 +34,7 @@ public final class NotifySocket {
      * @param path the value of {@code NOTIFY_SOCKET}; a leading @ means an abstract socket without a file
      * @throws IOException if the socket does not exist or does not accept the message within 10 seconds
      */
-    public static void send(String path, String text) throws IOException {
+    static void send(String path, String text) throws IOException {
         if (!Epoll.isAvailable()) {
             throw new IOException("no native transport", Epoll.unavailabilityCause());
         }

@@ -37,7 +37,8 @@ public final class RotatingFile extends OutputStream {
     public RotatingFile(Path path, long bytesMax, boolean ownerOnly, Backups backups) throws IOException {
         this.path = path;
         this.bytesMax = bytesMax;
-        this.ownerOnly = ownerOnly && path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        this.ownerOnly =
+                ownerOnly && path.getFileSystem().supportedFileAttributeViews().contains("posix");
         this.backups = backups;
         this.out = open();
     }

@@ -162,8 +162,8 @@ final class Validation {
                         + " process instead, for example with MemorySwapMax=0 in its systemd unit");
     }
 
-    private void oneOf(Setting<String> setting, String complaint, List<String> words) throws SettingException {
-        require(words.contains(settings.text(setting)), complaint + "\"" + settings.text(setting) + "\"");
+    private void oneOf(Setting<String> setting, String message, List<String> words) throws SettingException {
+        require(words.contains(settings.text(setting)), message + "\"" + settings.text(setting) + "\"");
     }
 
     /** Checks a number of hours or revisions, or a duration. */

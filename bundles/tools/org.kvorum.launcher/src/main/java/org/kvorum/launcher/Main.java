@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.Security;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.api.member.Setting;
@@ -16,6 +15,16 @@ import org.kvorum.config.Notice;
 import org.kvorum.config.Outcome;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.config.SystemHost;
+import org.kvorum.launcher.failpoints.FailPoints;
+import org.kvorum.launcher.framework.Container;
+import org.kvorum.launcher.framework.Distribution;
+import org.kvorum.launcher.framework.LifecycleListener;
+import org.kvorum.launcher.plugins.Plugins;
+import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.launcher.warmup.EarlyClasses;
+import org.kvorum.launcher.warmup.Rehearsal;
+import org.kvorum.sockets.NetworkDefaults;
+import org.kvorum.sockets.ServiceManager;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
@@ -32,10 +41,8 @@ public final class Main {
 
     /** Runs until the process exits. */
     public static void main(String[] args) throws InterruptedException, IOException {
-        noteBegun();
-        // Go asks the name service for each connection; the JVM would remember answers for up to 30 seconds
-        Security.setProperty("networkaddress.cache.ttl", "0");
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        deleteStartMarker();
+        NetworkDefaults.apply();
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.rehearsal");
         if (scratch != null) {
@@ -43,8 +50,28 @@ public final class Main {
             rehearsal.watch();
             start(reader, reader.read(rehearsal.arguments(), Map.of()), rehearsal);
         } else {
-            var manager = new ServiceManager(System.getenv().getOrDefault("NOTIFY_SOCKET", ""));
-            start(reader, reader.read(List.of(args), System.getenv()), manager);
+            start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
+        }
+    }
+
+    /** The run of a real member, as opposed to a {@link Rehearsal}. */
+    private static final class NormalRun implements LifecycleListener {
+        @Override
+        public void beforeSharedClasses() {
+            var trained = System.getProperty("kvorum.trained", "");
+            if (!trained.isEmpty()) {
+                EarlyClasses.initialize(Path.of(trained, "early-classes"));
+            }
+        }
+
+        @Override
+        public void ready() {
+            ServiceManager.ready();
+        }
+
+        @Override
+        public void stopping() {
+            ServiceManager.stopping();
         }
     }
 
@@ -57,7 +84,7 @@ public final class Main {
      * Deletes a marker file to tell the start script that the virtual machine has started. If the file remains, the
      * script looks for the reason.
      */
-    private static void noteBegun() {
+    private static void deleteStartMarker() {
         try {
             Files.deleteIfExists(cache().resolve("beginning"));
         } catch (IOException e) {
@@ -65,9 +92,10 @@ public final class Main {
         }
     }
 
-    private static void start(SettingsReader reader, Outcome outcome, Audience audience) throws InterruptedException {
+    private static void start(SettingsReader reader, Outcome outcome, LifecycleListener listener)
+            throws InterruptedException {
         if (outcome instanceof Outcome.Run run) {
-            run(reader, run, audience);
+            run(reader, run, listener);
         } else if (outcome instanceof Outcome.Refusal refusal) {
             captureOutput();
             refusal.notices().forEach(Main::log);
@@ -95,7 +123,8 @@ public final class Main {
         return 0;
     }
 
-    private static void run(SettingsReader reader, Outcome.Run run, Audience audience) throws InterruptedException {
+    private static void run(SettingsReader reader, Outcome.Run run, LifecycleListener listener)
+            throws InterruptedException {
         var config = run.settings();
         var unwritable = LogFiles.unwritable(config.get(Setting.LOG_OUTPUTS));
         if (unwritable.isPresent()) {
@@ -108,13 +137,8 @@ public final class Main {
         if (config.get(Setting.ENABLE_LOG_ROTATION)) {
             System.setProperty("kvorum.log.rotation", config.get(Setting.LOG_ROTATION_CONFIG_JSON));
         }
-        // Netty would start the flight recorder with the first request
-        System.setProperty("io.netty.jfr.enabled", "false");
         // To find buffers that are never released, Netty would record the stack of some that are in use
         System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
-        // Netty would warn on a machine without a network card, although the identifier is only for its own debug
-        // output
-        System.setProperty("io.netty.machineId", "00:00:00:00:00:00:00:00");
         captureOutput();
         run.notices().forEach(Main::log);
         log(new Notice(Notice.Level.INFO, "starting an etcd server", VersionText.fields(reader.dump(config))));
@@ -129,11 +153,11 @@ public final class Main {
             FailPoints.install(System.getenv());
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
-            var places = new SafePlaces(home);
+            var trust = new TrustedPaths(home);
             // a rehearsal must not load the operator's plugins
             var plugins =
-                    audience instanceof Rehearsal ? new Plugins(List.of(), places) : Plugins.of(home, config, places);
-            new Container(Distribution.in(home), plugins, cache(), isolated, config, audience).run();
+                    listener instanceof Rehearsal ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
+            new Container(Distribution.in(home), plugins, cache(), isolated, config, listener).run();
             System.exit(0);
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
-import org.kvorum.text.GoDuration;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.text.GoDuration;
 
 /** Writes JSON to a buffer. */
 final class JsonText {

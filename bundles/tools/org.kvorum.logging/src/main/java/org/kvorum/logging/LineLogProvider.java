@@ -70,9 +70,10 @@ public final class LineLogProvider implements SLF4JServiceProvider {
 
     private static LogOutput file(Path path, String rotation) {
         try {
-            return LogOutput.of(rotation.isEmpty()
- ? Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
- : LogBackups.open(path, rotation, InstantSource.system()));
+            return LogOutput.of(
+                    rotation.isEmpty()
+                            ? Files.newOutputStream(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND)
+                            : LogBackups.open(path, rotation, InstantSource.system()));
         } catch (IOException e) {
             // The launcher could open the file before. If it is gone now, write to standard error, so that the log is
             // not lost.

@@ -206,8 +206,8 @@ class LineLoggerTest {
     })
     void durationsAreShort(String duration, String text) {
         var json = new StringBuilder();
-new JsonText(json).value(Duration.parse(duration));
+        new JsonText(json).value(Duration.parse(duration));
 
-assertThat(json).hasToString('"' + text + '"');
+        assertThat(json).hasToString('"' + text + '"');
     }
 }

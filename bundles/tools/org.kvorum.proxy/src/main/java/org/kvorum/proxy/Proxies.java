@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy;
 
-import java.security.Security;
+import org.kvorum.sockets.NetworkDefaults;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.LoggerFactory;
@@ -35,12 +35,7 @@ public final class Proxies {
      * @param words the words after the program's name
      */
     public static void main(String[] words) {
-        // Go asks the name service for each connection; the JVM would remember answers for up to 30 seconds
-        Security.setProperty("networkaddress.cache.ttl", "0");
-        Security.setProperty("networkaddress.cache.negative.ttl", "0");
-        // Netty would warn on a machine without a network card, and start the flight recorder
-        System.setProperty("io.netty.machineId", "00:00:00:00:00:00:00:00");
-        System.setProperty("io.netty.jfr.enabled", "false");
+        NetworkDefaults.apply();
         var program = new CommandLine(new Proxies()).setExecutionExceptionHandler((failure, command, parsed) -> {
             LoggerFactory.getLogger(Proxies.class)
                     .atError()

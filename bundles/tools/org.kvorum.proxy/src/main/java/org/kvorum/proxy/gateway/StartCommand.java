@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.proxy.Addresses;
 import org.kvorum.proxy.DurationConverter;
-import org.kvorum.proxy.ServiceManager;
+import org.kvorum.sockets.ServiceManager;
 import org.kvorum.proxy.SrvOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

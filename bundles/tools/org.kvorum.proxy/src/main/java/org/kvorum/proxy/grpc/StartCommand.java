@@ -25,7 +25,7 @@ import org.kvorum.config.SystemHost;
 import org.kvorum.proxy.Addresses;
 import org.kvorum.ctl.ChannelSettings;
 import org.kvorum.proxy.DurationConverter;
-import org.kvorum.proxy.ServiceManager;
+import org.kvorum.sockets.ServiceManager;
 import org.kvorum.ctl.SrvEndpoints;
 import org.kvorum.proxy.SrvOptions;
 import org.kvorum.ctl.TlsSettings;

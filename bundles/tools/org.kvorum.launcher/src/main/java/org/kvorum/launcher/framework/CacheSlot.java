@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.launcher.trust.TrustedPaths;
+
+/**
+ * A folder for the framework's state. Members that run at the same time from one distribution use different slots. When
+ * a process exits for any reason, the operating system releases its lock, and the slot is free again. The state in a
+ * slot was written by the same distribution, so it can be reused.
+ */
+final class CacheSlot implements AutoCloseable {
+    private static final int SLOTS = 64;
+    private static final String COMPLETE = "complete";
+    private static final FileAttribute<?> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+    private final Path folder;
+    private final FileChannel channel;
+    private final FileLock lock;
+
+    /** A temporary folder that contains the slot, to be deleted with it. */
+    private @Nullable Path temporary;
+
+    private CacheSlot(Path folder, FileChannel channel, FileLock lock) {
+        this.folder = folder;
+        this.channel = channel;
+        this.lock = lock;
+    }
+
+    /**
+     * Takes a free slot.
+     *
+     * @throws IOException if there is none, or if the folder is not writable
+     */
+    static CacheSlot acquire(Path cache) throws IOException {
+        for (int i = 0; i < SLOTS; i++) {
+            var folder = Files.createDirectories(cache.resolve("framework-" + i), PRIVATE);
+            var channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            var lock = channel.tryLock();
+            if (lock != null) {
+                return new CacheSlot(folder, channel, lock);
+            }
+            channel.close();
+        }
+        throw new IOException("all slots of " + cache + " are taken");
+    }
+
+    /**
+     * Takes a slot in the cache. If that is not possible, takes one in a new temporary folder, which is deleted with
+     * the slot.
+     *
+     * @param cache a folder that the start script has found to be private
+     * @param fallback the folder to use if there is no safe temporary folder either: in a hardened container only the
+     *     data directory is writable
+     */
+    static CacheSlot acquireOrCreate(Path cache, Path fallback, TrustedPaths trust) throws IOException {
+        try {
+            return acquire(cache);
+        } catch (IOException e) {
+            var parent = Path.of(System.getProperty("java.io.tmpdir"));
+            if (trust.whyUnsafeForNewFiles(parent).isPresent()) {
+                return acquireInData(fallback, trust);
+            }
+            Path temporary;
+            try {
+                temporary = Files.createTempDirectory(parent, "kvorum");
+            } catch (IOException readOnly) {
+                return acquireInData(fallback, trust);
+            }
+            var slot = acquire(temporary);
+            slot.temporary = temporary;
+            return slot;
+        }
+    }
+
+    /**
+     * Volumes of containers are often open to a group or to everybody, so such a folder is not refused. But nothing
+     * that is already in it is used.
+     */
+    private static CacheSlot acquireInData(Path folder, TrustedPaths trust) throws IOException {
+        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
+                && trust.whyUnsafe(folder).isPresent()) {
+            delete(folder);
+        }
+        return acquire(folder);
+    }
+
+    Path storage() {
+        return folder.resolve("storage");
+    }
+
+    /** Returns an empty folder for temporary files. Deletes those of an earlier process. */
+    Path emptyScratch() throws IOException {
+        var scratch = folder.resolve("tmp").toAbsolutePath();
+        if (Files.exists(scratch)) {
+            delete(scratch);
+        }
+        return Files.createDirectory(scratch);
+    }
+
+    /** Returns whether all bundles are installed in this slot. */
+    boolean complete() {
+        return Files.exists(folder.resolve(COMPLETE));
+    }
+
+    /** Records that all bundles are installed. */
+    void markComplete() throws IOException {
+        Files.write(folder.resolve(COMPLETE), new byte[0]);
+    }
+
+    /** Records that the slot no longer matches the distribution, so that the next start installs all bundles again. */
+    void invalidate() {
+        try {
+            Files.deleteIfExists(folder.resolve(COMPLETE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.release();
+        channel.close();
+        if (temporary != null) {
+            delete(temporary);
+        }
+    }
+
+    private static void delete(Path root) throws IOException {
+        try (var files = Files.walk(root)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

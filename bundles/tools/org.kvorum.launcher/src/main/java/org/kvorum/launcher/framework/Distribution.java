@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The bundles that belong to this program.
+ *
+ * @param home the folder of the distribution
+ * @param bundles the jars that a member needs, in installation order
+ * @param platform the jars for operators, started after clients are served
+ */
+public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
+    /** Reads a folder with the subfolders {@code bin, bundle, conf, lib, platform}. */
+    public static Distribution in(Path home) throws IOException {
+        var platform = home.resolve("platform");
+        return new Distribution(
+                home, jars(home.resolve("bundle")), Files.isDirectory(platform) ? jars(platform) : List.of());
+    }
+
+    private static List<Path> jars(Path folder) throws IOException {
+        try (var files = Files.newDirectoryStream(folder, "*.jar")) {
+            var jars = new ArrayList<Path>();
+            files.forEach(jars::add);
+            jars.sort(null);
+            return List.copyOf(jars);
+        }
+    }
+
+    /** Returns the jars of both lists. */
+    List<Path> all() {
+        return Stream.concat(bundles.stream(), platform.stream()).toList();
+    }
+
+    /**
+     * Returns the bundles that were built with the program and are on its class path; others were added later. Opens a
+     * jar.
+     */
+    List<Path> built() throws IOException {
+        try (var program = new JarFile(home.resolve("lib/kvorum.jar").toFile(), false)) {
+            var classPath = program.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+            Set<String> names = Stream.of(classPath.split(" ", -1))
+                    .map(entry -> entry.substring(entry.lastIndexOf('/') + 1))
+                    .collect(Collectors.toSet());
+            return all().stream()
+                    .filter(bundle -> names.contains(bundle.getFileName().toString()))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.connect.ConnectContent;
+import org.osgi.framework.connect.ConnectModule;
+import org.osgi.framework.connect.ModuleConnector;
+
+/**
+ * Connects the distribution's bundles to the class path. They are still bundles with wires, services and a life cycle,
+ * but the program's class loader loads their classes. This allows the JDK to store them in its class-data archive,
+ * which halves the start time. Other bundles, such as plugins, are loaded by the framework as usual and wired to these.
+ *
+ * <p>When a bundle is updated, from a stream or because its jar was replaced, it leaves the class path: the framework
+ * loads it from the new jar and wires it to the others. The other bundles share one class loader with the old jar, so
+ * they do not see the new version of packages that they import. An update of a library or of the ports therefore takes
+ * effect only after a restart.
+ */
+final class FlatConnector implements ModuleConnector {
+    private static final String SCHEME = "kvorum:";
+
+    private final Map<String, JarState> jars = new LinkedHashMap<>();
+    private final HeaderIndex index;
+
+    /** Connects the bundles in the index, and records the state of their files for comparison. */
+    FlatConnector(List<Path> bundles, HeaderIndex index) throws IOException {
+        this.index = index;
+        for (var jar : bundles) {
+            if (index.contains(jar.getFileName().toString())) {
+                jars.put(SCHEME + jar.getFileName(), JarState.of(jar));
+            }
+        }
+    }
+
+    /** Returns the install location of a jar: on the class path, or the jar itself if it was added later. */
+    String location(Path jar) {
+        var location = SCHEME + jar.getFileName();
+        return jars.containsKey(location) ? location : reference(jar);
+    }
+
+    /** Returns the location of a jar that the framework loads in place. */
+    static String reference(Path jar) {
+        return "reference:" + jar.toUri();
+    }
+
+    @Override
+    public void initialize(File storage, Map<String, String> configuration) {}
+
+    @Override
+    public Optional<ConnectModule> connect(String location) {
+        return Optional.ofNullable(jars.get(location)).map(jar -> {
+            var content = content(jar);
+            return () -> content;
+        });
+    }
+
+    private FlatContent content(JarState jar) {
+        if (jar.hasChanged()) {
+            return new FlatContent(jar.path(), Optional.empty(), Optional.empty());
+        }
+        var headers = index.headers(jar.path().getFileName().toString());
+        return new FlatContent(
+                jar.path(), Optional.of(headers), Optional.ofNullable(FlatConnector.class.getClassLoader()));
+    }
+
+    @Override
+    public Optional<BundleActivator> newBundleActivator() {
+        return Optional.empty();
+    }
+
+    /** The state of a jar at the start of the program. */
+    private record JarState(Path path, FileTime time, long size) {
+        static JarState of(Path path) throws IOException {
+            var attributes = Files.readAttributes(path, BasicFileAttributes.class);
+            return new JarState(path, attributes.lastModifiedTime(), attributes.size());
+        }
+
+        /**
+         * Returns whether the file was replaced. A deleted file counts as unchanged, because the class path still has
+         * it open.
+         */
+        boolean hasChanged() {
+            try {
+                // The generated equals() would link method handles, which takes longer than all comparisons.
+                var now = of(path);
+                return now.size != size || !now.time.equals(time);
+            } catch (IOException e) {
+                return false;
+            }
+        }
+    }
+
+    /**
+     * The content of a jar whose classes are on the class path; without a class loader and headers, the framework loads
+     * them from the jar. The jar is opened only when an entry is read, which is rarely necessary.
+     */
+    private static final class FlatContent implements ConnectContent {
+        private final Path path;
+        private final Optional<Map<String, String>> headers;
+        private final Optional<ClassLoader> loader;
+        private Optional<JarFile> jar = Optional.empty();
+
+        FlatContent(Path path, Optional<Map<String, String>> headers, Optional<ClassLoader> loader) {
+            this.path = path;
+            this.headers = headers;
+            this.loader = loader;
+        }
+
+        @Override
+        public void open() {}
+
+        @Override
+        public synchronized void close() throws IOException {
+            if (jar.isPresent()) {
+                jar.get().close();
+                jar = Optional.empty();
+            }
+        }
+
+        private synchronized JarFile opened() {
+            if (jar.isEmpty()) {
+                try {
+                    jar = Optional.of(new JarFile(path.toFile(), false));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+            return jar.get();
+        }
+
+        @Override
+        public Optional<Map<String, String>> getHeaders() {
+            return headers;
+        }
+
+        @Override
+        public Iterable<String> getEntries() {
+            return opened().stream().map(ZipEntry::getName).toList();
+        }
+
+        @Override
+        public Optional<ConnectEntry> getEntry(String name) {
+            return Optional.ofNullable(opened().getEntry(name)).map(entry -> new FlatEntry(opened(), entry));
+        }
+
+        @Override
+        public Optional<ClassLoader> getClassLoader() {
+            return loader;
+        }
+    }
+
+    private record FlatEntry(JarFile jar, ZipEntry entry) implements ConnectContent.ConnectEntry {
+        @Override
+        public String getName() {
+            return entry.getName();
+        }
+
+        @Override
+        public long getContentLength() {
+            return entry.getSize();
+        }
+
+        @Override
+        public long getLastModified() {
+            return entry.getTime();
+        }
+
+        @Override
+        public InputStream getInputStream() throws IOException {
+            return jar.getInputStream(entry);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The manifest headers of all built-in bundles in one file, so that a start need not open any jar for them. Contains
+ * only headers that the framework uses, without {@code uses} directives, which are useless with a single class loader.
+ */
+final class HeaderIndex {
+    private static final Logger LOG = LoggerFactory.getLogger(HeaderIndex.class);
+    private static final String FILE = "headers";
+    private static final int CHARS_MAX = 16_000;
+    private static final Pattern USES = Pattern.compile(";\\s*uses:=(\"[^\"]*\"|[^,;\"]*)");
+    private static final List<String> NAMES = List.of(
+            "Bundle-ManifestVersion",
+            "Bundle-SymbolicName",
+            "Bundle-Version",
+            "Bundle-Name",
+            "Bundle-Activator",
+            "Bundle-ActivationPolicy",
+            "Bundle-NativeCode",
+            "DynamicImport-Package",
+            "Export-Package",
+            "Fragment-Host",
+            "Import-Package",
+            "Provide-Capability",
+            "Require-Bundle",
+            "Require-Capability",
+            "Service-Component");
+
+    private final Map<String, Map<String, String>> byJar;
+
+    /** Lists the jars for the index. */
+    @FunctionalInterface
+    interface Source {
+        List<Path> jars() throws IOException;
+    }
+
+    private HeaderIndex(Map<String, Map<String, String>> byJar) {
+        this.byJar = byJar;
+    }
+
+    /**
+     * Reads the index file, or creates the index from the source. A file that is damaged or cannot be written only
+     * costs time.
+     */
+    static HeaderIndex of(Source source, Path cache) throws IOException {
+        var file = cache.resolve(FILE);
+        if (Files.isReadable(file)) {
+            try {
+                return new HeaderIndex(read(file));
+            } catch (IOException e) {
+                // after a power failure the file may be incomplete
+                LOG.atDebug().setCause(e).log("rebuilding the header index");
+            }
+        }
+        var made = new LinkedHashMap<String, Map<String, String>>();
+        for (var jar : source.jars()) {
+            made.put(jar.getFileName().toString(), headers(jar));
+        }
+        if (Files.isWritable(cache)) {
+            try {
+                keep(made, cache);
+            } catch (IOException e) {
+                LOG.atDebug().setCause(e).log("cannot write the header index");
+            }
+        }
+        return new HeaderIndex(made);
+    }
+
+    private static void keep(Map<String, Map<String, String>> made, Path cache) throws IOException {
+        // other processes may start at the same time, so rename a complete file
+        var temporary = Files.createTempFile(cache, FILE, "");
+        try {
+            write(temporary, made);
+            Files.move(temporary, cache.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    boolean contains(String jar) {
+        return byJar.containsKey(jar);
+    }
+
+    Map<String, String> headers(String jar) {
+        return byJar.getOrDefault(jar, Map.of());
+    }
+
+    private static Map<String, String> headers(Path path) throws IOException {
+        try (var jar = new JarFile(path.toFile(), false)) {
+            var attributes = jar.getManifest().getMainAttributes();
+            var headers = new LinkedHashMap<String, String>();
+            for (var name : NAMES) {
+                var value = attributes.getValue(name);
+                if (value != null) {
+                    headers.put(name, USES.matcher(value).replaceAll(""));
+                }
+            }
+            return headers;
+        }
+    }
+
+    private static Map<String, Map<String, String>> read(Path file) throws IOException {
+        var all = new LinkedHashMap<String, Map<String, String>>();
+        try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), 1 << 16))) {
+            for (int jars = in.readInt(); jars > 0; jars--) {
+                var headers = new LinkedHashMap<String, String>();
+                all.put(in.readUTF(), headers);
+                for (int count = in.readInt(); count > 0; count--) {
+                    headers.put(in.readUTF(), readLong(in));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static void write(Path file, Map<String, Map<String, String>> all) throws IOException {
+        try (var out = new DataOutputStream(Files.newOutputStream(file))) {
+            out.writeInt(all.size());
+            for (var jar : all.entrySet()) {
+                out.writeUTF(jar.getKey());
+                out.writeInt(jar.getValue().size());
+                for (var header : jar.getValue().entrySet()) {
+                    out.writeUTF(header.getKey());
+                    writeLong(out, header.getValue());
+                }
+            }
+        }
+    }
+
+    /** Writes a string in pieces, because {@link DataOutputStream#writeUTF} has a length limit. */
+    private static void writeLong(DataOutputStream out, String text) throws IOException {
+        int pieces = (text.length() + CHARS_MAX - 1) / CHARS_MAX;
+        out.writeInt(pieces);
+        for (int i = 0; i < pieces; i++) {
+            out.writeUTF(text.substring(i * CHARS_MAX, Math.min(text.length(), (i + 1) * CHARS_MAX)));
+        }
+    }
+
+    private static String readLong(DataInputStream in) throws IOException {
+        int pieces = in.readInt();
+        if (pieces == 1) {
+            return in.readUTF();
+        }
+        var text = new StringBuilder();
+        for (int i = 0; i < pieces; i++) {
+            text.append(in.readUTF());
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.plugins;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.launcher.trust.TrustedPaths;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.Constants;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A jar in a plugin folder, and its bundle. Each method logs what has happened. The framework gets a copy, so the jar
+ * may be replaced while its bundle is running.
+ */
+final class PluginFile {
+    private static final Logger LOG = LoggerFactory.getLogger(PluginFile.class);
+
+    /** The last one in a message of the resolver is the cause of the others. */
+    private static final Pattern PACKAGE = Pattern.compile(
+            "(?s).*missing requirement [^;]*; (?:\\(&)?\\(osgi\\.wiring\\.package=([^)]+)\\)(?:\\(version>=([^)]+)\\))?");
+
+    /** How long other plugins wait for the code of this one. It may still start later. */
+    private static final long TIMEOUT_MILLIS = 10_000;
+
+    private final Path jar;
+    private final TrustedPaths trust;
+
+    /** Why the file was not installed. The bundle of an earlier file may still run. */
+    private volatile String refusal = "";
+
+    /** Why the bundle does not start. */
+    private volatile String failure = "";
+
+    private volatile @Nullable Bundle bundle;
+
+    /** The thread that has started the bundle last. */
+    private @Nullable Thread starter;
+
+    PluginFile(Path jar, TrustedPaths trust) {
+        this.jar = jar;
+        this.trust = trust;
+    }
+
+    /** Returns a text that changes with the content of a file, and with the users who can change it. */
+    static String stamp(Path jar, TrustedPaths trust) {
+        try {
+            var facts = Files.readAttributes(jar, BasicFileAttributes.class);
+            return facts.lastModifiedTime() + " " + facts.size() + " " + facts.fileKey() + " " + whyUnsafe(jar, trust);
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    private static Optional<String> whyUnsafe(Path jar, TrustedPaths trust) {
+        var ofFolder = trust.whyUnsafe(jar.resolveSibling(""));
+        return ofFolder.isPresent() ? ofFolder : trust.whyUnsafe(jar);
+    }
+
+    /** Returns why the current file does not run; empty if it does, or if an operator has stopped it. */
+    String problem() {
+        return refusal.isEmpty() ? failure : refusal;
+    }
+
+    /** Returns the bundle, unless there is none or an operator has uninstalled it. */
+    Optional<Bundle> bundle() {
+        return bundle == null || bundle.getState() == Bundle.UNINSTALLED ? Optional.empty() : Optional.of(bundle);
+    }
+
+    boolean isRefused() {
+        return !refusal.isEmpty();
+    }
+
+    boolean hasFailed() {
+        return !failure.isEmpty();
+    }
+
+    boolean isActive() {
+        return bundle != null && bundle.getState() == Bundle.ACTIVE;
+    }
+
+    /**
+     * Installs the file, or updates the bundle with it; returns whether that has worked. Does not start the bundle.
+     *
+     * @param changed whether the file is new; otherwise an unchanged refusal is not logged again
+     */
+    boolean load(BundleContext context, boolean changed) {
+        if (!Files.exists(jar)) {
+            return refuse("it is a link to a missing file", "delete the link, or correct it", changed);
+        }
+        if (!interruptStart()) {
+            return refuse("the previous version does not stop", "restart the process", changed);
+        }
+        var unsafe = whyUnsafe(jar, trust);
+        if (unsafe.isPresent()) {
+            return refuse(unsafe.get(), "only root and the member's user may be able to change plugins", changed);
+        }
+        // check first, because an update stops the running version
+        try (var file = new JarFile(jar.toFile())) {
+            var manifest = file.getManifest();
+            if (manifest == null || manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) == null) {
+                return refuse(
+                        "not a bundle: its manifest has no Bundle-SymbolicName",
+                        "build the jar with bnd, which writes that header",
+                        changed);
+            }
+            if (manifest.getMainAttributes().getValue(Constants.FRAGMENT_HOST) != null) {
+                return refuse(
+                        "it is a fragment, which cannot be attached to a running bundle",
+                        "put it into bundle/ of the distribution, and restart the process",
+                        changed);
+            }
+        } catch (IOException e) {
+            return refuse(
+                    "not a readable jar: " + (e instanceof NoSuchFileException ? "no such file" : e.getMessage()),
+                    "copy the complete jar again, or delete the file",
+                    changed);
+        }
+        try (var content = Files.newInputStream(jar)) {
+            var old = bundle().orElse(null);
+            if (old == null) {
+                bundle = context.installBundle(jar.toUri().toString(), content);
+                log(bundle, "installed plugin");
+            } else {
+                var before = old.getVersion();
+                old.stop(Bundle.STOP_TRANSIENT);
+                old.update(content);
+                LOG.atInfo()
+                        .addKeyValue("jar", jar)
+                        .addKeyValue("bundle", old.getSymbolicName())
+                        .addKeyValue("version", old.getVersion())
+                        .addKeyValue("previous-version", before)
+                        .log("updated plugin");
+            }
+        } catch (BundleException | IOException e) {
+            boolean twin =
+                    e instanceof BundleException refused && refused.getType() == BundleException.DUPLICATE_BUNDLE_ERROR;
+            return refuse(
+                    reason(e),
+                    twin ? "this bundle is installed already: delete one of its jars" : "replace the jar, or delete it",
+                    changed);
+        }
+        refusal = "";
+        failure = "";
+        return true;
+    }
+
+    private boolean refuse(String reason, String hint, boolean changed) {
+        if (changed || !reason.equals(refusal)) {
+            warn(reason, bundle().isPresent() ? hint + "; the previous version stays until the next start" : hint);
+        }
+        refusal = reason;
+        return false;
+    }
+
+    /** Starts the bundle, if there is one, on a thread of its own. The same failure is logged only once. */
+    void start(BundleContext context) {
+        if (starter != null && starter.isAlive()) {
+            return;
+        }
+        var thread = new Thread(() -> startNow(context), "kvorum-plugin-start");
+        thread.setDaemon(true);
+        starter = thread;
+        thread.start();
+        if (!endsInTime(thread)) {
+            failure = "its activator or one of its components has not returned yet";
+            warn(failure, "wait, or replace or delete the jar");
+        }
+    }
+
+    /** Returns whether no start is running any more. While one runs, the framework cannot change the bundle. */
+    private boolean interruptStart() {
+        var thread = starter;
+        if (thread == null) {
+            return true;
+        }
+        thread.interrupt();
+        return endsInTime(thread);
+    }
+
+    private static boolean endsInTime(Thread thread) {
+        try {
+            thread.join(TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return !thread.isAlive();
+    }
+
+    private void startNow(BundleContext context) {
+        var installed = bundle().orElse(null);
+        if (installed == null || isActive()) {
+            failure = "";
+            return;
+        }
+        try {
+            installed.start(Bundle.START_TRANSIENT);
+            failure = "";
+            log(installed, "started plugin");
+            for (var component : FailedComponents.of(installed, context)) {
+                LOG.atWarn()
+                        .addKeyValue("jar", jar)
+                        .addKeyValue("reason", component)
+                        .addKeyValue("hint", "replace the jar, or delete it")
+                        .log("a component of the plugin has failed");
+            }
+        } catch (BundleException e) {
+            var missing = PACKAGE.matcher(String.valueOf(e.getMessage()));
+            boolean lacksPackage = missing.lookingAt();
+            var reason = lacksPackage
+                    ? "it needs the package " + missing.group(1)
+                            + (missing.group(2) == null ? "" : " " + missing.group(2))
+                            + ", which no bundle exports in a suitable version"
+                    : reason(e);
+            if (!reason.equals(failure)) {
+                warn(
+                        reason,
+                        lacksPackage
+                                ? "add the bundle with that package to the folder; the plugin then starts by itself"
+                                : "replace the jar, or delete it");
+            }
+            failure = reason;
+        } catch (RuntimeException e) {
+            // also when the framework stops
+            failure = reason(e);
+            warn(failure, "copy the jar again");
+        }
+    }
+
+    /** Uninstalls the bundle, because the file is gone. */
+    void remove() {
+        var installed = bundle().orElse(null);
+        if (installed == null) {
+            LOG.atInfo().addKeyValue("jar", jar).log("removed plugin");
+            return;
+        }
+        try {
+            if (!interruptStart()) {
+                throw new BundleException("its start does not end");
+            }
+            installed.uninstall();
+            log(installed, "removed plugin");
+        } catch (BundleException e) {
+            LOG.atWarn()
+                    .addKeyValue("jar", jar)
+                    .addKeyValue("reason", reason(e))
+                    .addKeyValue("hint", "restart the process")
+                    .log("plugin could not be removed");
+        }
+    }
+
+    private void log(Bundle installed, String message) {
+        LOG.atInfo()
+                .addKeyValue("jar", jar)
+                .addKeyValue("bundle", installed.getSymbolicName())
+                .addKeyValue("version", installed.getVersion())
+                .log(message);
+    }
+
+    private void warn(String reason, String hint) {
+        LOG.atWarn()
+                .addKeyValue("jar", jar)
+                .addKeyValue("reason", reason)
+                .addKeyValue("hint", hint)
+                .log("plugin could not be loaded");
+    }
+
+    /** Returns the message with that of the cause, which often has the framework's explanation. */
+    private static String reason(Exception failure) {
+        var cause = failure.getCause();
+        // the resolver says everything twice
+        var message = String.valueOf(failure.getMessage()).split(" Unresolved requirements: ", 2)[0];
+        return cause == null ? message : message + " (" + cause + ")";
+    }
+}

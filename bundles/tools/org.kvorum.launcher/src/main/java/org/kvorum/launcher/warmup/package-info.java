@@ -1,0 +1,9 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What makes the start and the first requests fast: the rehearsal from which the JDK creates its archives, and the
+ * classes that a start initializes first. {@code lib/archive.sh} is its counterpart.
+ */
+@NullMarked
+package org.kvorum.launcher.warmup;
+
+import org.jspecify.annotations.NullMarked;

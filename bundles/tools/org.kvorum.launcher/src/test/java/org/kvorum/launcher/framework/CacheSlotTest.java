@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.launcher.trust.TrustedPaths;
+
+class CacheSlotTest {
+    @Test
+    void aReleasedSlotIsReusedWithItsContent(@TempDir Path cache) throws IOException {
+        Path storage;
+        try (var slot = CacheSlot.acquire(cache)) {
+            assertThat(slot.complete()).isFalse();
+            slot.markComplete();
+            storage = slot.storage();
+        }
+        try (var again = CacheSlot.acquire(cache)) {
+            assertThat(again.storage()).isEqualTo(storage);
+            assertThat(again.complete()).isTrue();
+            again.invalidate();
+        }
+        try (var anew = CacheSlot.acquire(cache)) {
+            assertThat(anew.complete()).isFalse();
+        }
+    }
+
+    @Test
+    void anUnusableCacheIsReplacedByATemporaryFolder(@TempDir Path folder) throws IOException {
+        var file = Files.writeString(folder.resolve("file"), "in the way");
+        Path storage;
+        try (var slot = CacheSlot.acquireOrCreate(file, file, new TrustedPaths(folder))) {
+            storage = Files.createDirectory(slot.storage());
+            assertThat(storage.startsWith(folder)).isFalse();
+        }
+        assertThat(storage.resolve("../..").normalize())
+                .as("unusable for others")
+                .doesNotExist();
+    }
+}
