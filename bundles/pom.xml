@@ -28,6 +28,7 @@
     <module>core/org.kvorum.proto</module>
     <module>core/org.kvorum.command</module>
     <module>ports/org.kvorum.api</module>
+    <module>wire/org.kvorum.http</module>
     <module>parts/org.kvorum.storage</module>
     <module>parts/org.kvorum.storage.xodus</module>
     <module>parts/org.kvorum.storage.mvstore</module>

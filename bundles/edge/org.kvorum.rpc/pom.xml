@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.frames</artifactId>
+      <artifactId>org.kvorum.http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
@@ -47,10 +47,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

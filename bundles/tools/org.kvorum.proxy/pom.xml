@@ -58,6 +58,10 @@
       <artifactId>org.kvorum.config</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
@@ -66,11 +70,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <!-- ServiceLoader finds these parts of the proxy at run time -->
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.rpc</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.metrics</artifactId>

@@ -20,6 +20,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.discovery.fixed/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.env.system/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.frames/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.http/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.lease/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.local/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.lock/${project.version}</bundle>

@@ -21,12 +21,6 @@ public final class AddressText {
         return (ip instanceof Inet6Address six ? "[" + shorten(six) + "]" : ip.getHostAddress()) + ":" + inet.getPort();
     }
 
-    /** Returns the host in the text of an address: everything before the port. */
-    public static String host(String address) {
-        int port = address.lastIndexOf(':');
-        return port < 0 ? address : address.substring(0, port);
-    }
-
     /** Leaves out the longest run of zero groups, the first of several, if it is longer than one. */
     private static String shorten(Inet6Address address) {
         var bytes = address.getAddress();

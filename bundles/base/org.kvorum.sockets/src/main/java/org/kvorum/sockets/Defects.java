@@ -54,7 +54,8 @@ public final class Defects {
         return timer;
     }
 
-    static boolean include(Throwable failure) {
+    /** Returns whether the failure is a defect. */
+    public static boolean include(Throwable failure) {
         for (var cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof Error) {
                 return true;

@@ -12,8 +12,6 @@ final class AddressTextTest {
     void printsAddressesAsGoDoes() throws Exception {
         assertThat(text("127.0.0.1")).isEqualTo("127.0.0.1:2379");
         assertThat(text("::1")).isEqualTo("[::1]:2379");
-        assertThat(AddressText.host("[::1]:2379")).isEqualTo("[::1]");
-        assertThat(AddressText.host("@")).isEqualTo("@");
         assertThat(text("::")).isEqualTo("[::]:2379");
         assertThat(text("2001:db8:0:1:0:0:0:9")).isEqualTo("[2001:db8:0:1::9]:2379");
         assertThat(text("fe80:1:2:3:4:5:6:0")).isEqualTo("[fe80:1:2:3:4:5:6:0]:2379");

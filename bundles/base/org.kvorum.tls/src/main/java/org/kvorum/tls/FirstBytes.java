@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 
 /**
  * Waits for the first bytes of a client, and then gets a handler for its handshake. So a connection without data needs
@@ -31,10 +32,10 @@ final class FirstBytes extends ByteToMessageDecoder {
     private boolean begun;
 
     /** Creates the handler for one connection, which may also go on without TLS if {@code plainToo} is set. */
-    FirstBytes(ServerTls tls, boolean plainToo) {
+    FirstBytes(ServerTls tls, boolean plainToo, Predicate<Throwable> isDefect) {
         this.tls = tls;
         this.plainToo = plainToo;
-        this.end = new HandshakeEnd(tls.endpoint());
+        this.end = new HandshakeEnd(tls.endpoint(), isDefect);
     }
 
     @Override

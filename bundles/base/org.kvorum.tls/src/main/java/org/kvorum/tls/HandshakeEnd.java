@@ -4,12 +4,9 @@ package org.kvorum.tls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.nio.channels.NotYetConnectedException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +16,11 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     private static final long SECONDS_MAX = 10;
 
     private final String endpoint;
+    private final Predicate<Throwable> isDefect;
     private boolean over;
 
-    HandshakeEnd(String endpoint) {
+    HandshakeEnd(String endpoint, Predicate<Throwable> isDefect) {
+        this.isDefect = isDefect;
         this.endpoint = endpoint;
     }
 
@@ -48,22 +47,10 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     /** Reports a failure. A defect of the code gets its stack trace, and ends the connection. */
     void failed(Channel channel, Throwable failure) {
         failed(channel, HandshakeErrors.text(failure));
-        if (isDefect(failure)) {
+        if (isDefect.test(failure)) {
             LOG.error("a TLS handshake has failed by an error in the server", failure);
             var unused = channel.close();
         }
-    }
-
-    private static boolean isDefect(Throwable failure) {
-        var cause = failure.getCause();
-        if (cause != null && (failure instanceof DecoderException || failure instanceof CompletionException)) {
-            return isDefect(cause);
-        }
-        return failure instanceof Error
-                || cause instanceof Error
-                || (failure instanceof RuntimeException
-                        && !(failure instanceof RejectedExecutionException
-                                || failure instanceof NotYetConnectedException));
     }
 
     void failed(Channel channel, String error) {

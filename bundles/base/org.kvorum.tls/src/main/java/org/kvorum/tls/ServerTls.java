@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +53,10 @@ public final class ServerTls implements AutoCloseable {
      * writes a line to the log.
      *
      * @param plainToo whether to accept connections without TLS as well
+     * @param isDefect tells whether a failure is a defect of the code, which is logged with its stack trace
      */
-    public ChannelHandler newHandler(boolean plainToo) {
-        return new FirstBytes(this, plainToo);
+    public ChannelHandler newHandler(boolean plainToo, Predicate<Throwable> isDefect) {
+        return new FirstBytes(this, plainToo, isDefect);
     }
 
     /**

@@ -42,7 +42,7 @@ final class EchoServer implements AutoCloseable {
         listener = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
-                .childHandler(pipeline(() -> tls.newHandler(false), Echo::new))
+                .childHandler(pipeline(() -> tls.newHandler(false, Error.class::isInstance), Echo::new))
                 .bind(InetAddress.getLoopbackAddress(), 0)
                 .syncUninterruptibly()
                 .channel();

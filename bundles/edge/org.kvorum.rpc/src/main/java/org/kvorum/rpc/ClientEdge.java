@@ -4,25 +4,32 @@ package org.kvorum.rpc;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget.Share;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.env.Origin;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.ClientEdgeFactory;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.rpc.call.LongAnswers;
+import org.kvorum.http.Binding;
+import org.kvorum.http.EventLoops;
+import org.kvorum.http.HttpServer;
+import org.kvorum.http.ListenUrl;
+import org.kvorum.http.grpc.GrpcMethods;
+import org.kvorum.http.grpc.LongAnswers;
+import org.kvorum.http.grpc.Mounts;
+import org.kvorum.http.web.HttpRouter;
+import org.kvorum.http.web.Profiles;
 import org.kvorum.rpc.call.MemberGate;
-import org.kvorum.rpc.call.Mounts;
 import org.kvorum.rpc.call.SlowCalls;
-import org.kvorum.rpc.grpc.GrpcMethods;
-import org.kvorum.rpc.http.HttpEndpoints;
-import org.kvorum.rpc.http.PageMounts;
-import org.kvorum.rpc.net.EventLoops;
+import org.kvorum.rpc.endpoints.HttpEndpoints;
+import org.kvorum.rpc.endpoints.PageMounts;
+import org.kvorum.rpc.gateway.Gateway;
 import org.kvorum.rpc.service.AuthService;
 import org.kvorum.rpc.service.ClusterService;
 import org.kvorum.rpc.service.HealthService;
@@ -31,12 +38,16 @@ import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.MaintenanceService;
 import org.kvorum.rpc.service.WatchService;
 import org.kvorum.rpc.service.WatchTimes;
+import org.kvorum.sockets.AddressText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the clients of one member: its services, and the listeners for them. */
 final class ClientEdge implements ClientEdgeFactory.Edge {
     private static final Logger LOG = LoggerFactory.getLogger(ClientEdge.class);
+
+    /** The beginning of the names of the counters of bytes. */
+    static final String TRAFFIC_PREFIX = "etcd_network_";
 
     private final EventLoop loop;
 
@@ -47,7 +58,9 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private final LongAnswers longAnswers;
     private final MemberGate gate;
     private final GrpcMethods methods;
-    private final ClientPorts ports;
+    private final @Nullable Profiles profiles;
+    private final HttpServer server;
+    private final List<ListenUrl> clientUrls;
     private final SlowCalls slowCalls;
     private final LocalChannel localChannel;
 
@@ -65,50 +78,83 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             Mounts mounts,
             PageMounts pages,
             EventLoops loops) {
-        this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS));
-        this.ports = new ClientPorts(settings, environment, metrics, loops);
+        this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
+        this.profiles = settings.profiles() ? new Profiles(environment) : null;
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
         this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
-        this.gate = new MemberGate(member, metrics, loop, settings.electionTimeout());
         this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker());
-        this.methods = new GrpcMethods(mounts, gate, slowCalls, longAnswers, environment.ticker());
+        this.gate = new MemberGate(member, metrics, slowCalls, loop, settings.electionTimeout());
+        this.methods = new GrpcMethods(mounts, gate, longAnswers, environment.ticker());
         this.localChannel = new LocalChannel(methods);
         if (settings.timesCalls()) {
             mounts.timeCalls();
         }
         services(member, settings, environment, metrics).forEach(mounts::mount);
+        var http = new HttpEndpoints(
+                member,
+                metrics,
+                exposition,
+                () -> new Gateway(mounts, gate, longAnswers, settings.server().limits().messageBytesMax()),
+                new HttpEndpoints.Options(
+                        settings.gateway(),
+                        settings.cors(),
+                        settings.hostWhitelist(),
+                        settings.server().security().clientCertificates(),
+                        pages,
+                        profiles,
+                        scrapes));
+        this.clientUrls = Stream.concat(settings.clientUrls().stream(), settings.clientHttpUrls().stream()).toList();
         try {
-            var http = new HttpEndpoints(
-                    member,
-                    metrics,
-                    exposition,
-                    mounts,
-                    gate,
-                    longAnswers,
-                    new HttpEndpoints.Options(
-                            Member.ETCD_VERSION,
-                            settings.gateway(),
-                            settings.messageBytesMax(),
-                            settings.cors(),
-                            settings.hostWhitelist(),
-                            pages,
-                            settings.security().clientCertificates(),
-                            ports.profiling(),
-                            scrapes,
-                            environment.clock(),
-                            ports.memory()));
-            var report = ports.open(methods, http.forClients(), http.forMetrics(), http.nothing());
-            var joined = member.joined();
-            this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
+            this.server = new HttpServer(bindings(settings, http), settings.server(), environment, metrics, loops);
         } catch (RuntimeException e) {
-            close();
+            endCalls();
+            closeThreads();
             throw e;
+        }
+        for (var url : settings.metricsUrls()) {
+            if (!server.addresses(url).isEmpty()) {
+                LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
+            }
+        }
+        // Scripts wait for these lines, so write them only when they are true.
+        Runnable report = () -> logServed(settings);
+        var joined = member.joined();
+        this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
+    }
+
+    private List<Binding> bindings(EdgeSettings settings, HttpEndpoints http) {
+        HttpRouter besideGrpc = settings.clientHttpUrls().isEmpty() ? http::forClients : HttpEndpoints::none;
+        return List.of(
+                new Binding(settings.clientUrls(), methods, besideGrpc, Origin.CLIENT),
+                new Binding(settings.clientHttpUrls(), null, http::forClients, Origin.CLIENT),
+                new Binding(settings.metricsUrls(), null, http::forMetrics, Origin.OPERATION));
+    }
+
+    private void logServed(EdgeSettings settings) {
+        var traffic = settings.clientHttpUrls().isEmpty() ? "grpc+http" : "grpc";
+        settings.clientUrls().forEach(url -> logServed(url, traffic));
+        settings.clientHttpUrls().forEach(url -> logServed(url, "http"));
+    }
+
+    private void logServed(ListenUrl url, String traffic) {
+        var addresses = server.addresses(url);
+        if (!addresses.isEmpty()) {
+            LOG.info("ready to serve client requests");
+        }
+        for (var address : addresses) {
+            LOG.atInfo()
+                    .addKeyValue("traffic", traffic)
+                    .addKeyValue("address", AddressText.of(address))
+                    .log(
+                            url.secure()
+                                    ? "serving client traffic securely"
+                                    : "serving client traffic insecurely; this is strongly discouraged!");
         }
     }
 
     @Override
     public List<SocketAddress> addresses() {
-        return ports.addresses();
+        return clientUrls.stream().flatMap(url -> server.addresses(url).stream()).toList();
     }
 
     /** Completes when the member has joined its cluster, so that clients are served; on a thread that may block. */
@@ -133,11 +179,21 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     @Override
     public void close() {
+        endCalls();
+        server.close();
+        closeThreads();
+    }
+
+    private void endCalls() {
         localChannel.close();
         gate.close();
-        methods.abortStreams(RpcException.of(ErrorCode.STOPPED));
-        // The answers that are being sent have some time to arrive.
-        ports.close();
+        methods.abortStreams(MemberGate.ERRORS.stopped());
+    }
+
+    private void closeThreads() {
+        if (profiles != null) {
+            profiles.close();
+        }
         longAnswers.close();
         loop.close();
         scrapes.close();

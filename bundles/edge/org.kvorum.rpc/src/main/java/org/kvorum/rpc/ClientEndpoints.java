@@ -34,7 +34,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
     private final ServiceTracker<Member, ServedMember> members;
 
     /** The services of other bundles by their registration, and the members that offer them. Guarded by this object. */
-    private final Map<ServiceReference<?>, Offer> offers = new LinkedHashMap<>();
+    private final Map<ServiceReference<?>, ServiceSource> sources = new LinkedHashMap<>();
 
     /** The pages of other bundles. Guarded by this object. */
     private final Map<ServiceReference<WebPages>, WebPages> pages = new LinkedHashMap<>();
@@ -70,20 +70,20 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "unmount")
     void mount(ServiceReference<RpcService> reference, RpcService service) {
-        offer(reference, new Offer.Ready(service, reference.getProperty(Member.NAME)));
+        addSource(reference, new ServiceSource.Service(service, reference.getProperty(Member.NAME)));
     }
 
     void unmount(ServiceReference<RpcService> reference) {
-        withdraw(reference);
+        removeSource(reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "dropFactory")
     void addFactory(ServiceReference<RpcServiceFactory> reference, RpcServiceFactory factory) {
-        offer(reference, new Offer.Made(factory));
+        addSource(reference, new ServiceSource.Factory(factory));
     }
 
     void dropFactory(ServiceReference<RpcServiceFactory> reference) {
-        withdraw(reference);
+        removeSource(reference);
     }
 
     @Reference(
@@ -123,13 +123,13 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
         }
     }
 
-    private synchronized void offer(ServiceReference<?> reference, Offer offer) {
-        offers.put(reference, offer);
-        served.forEach(member -> member.mount(offer));
+    private synchronized void addSource(ServiceReference<?> reference, ServiceSource source) {
+        sources.put(reference, source);
+        served.forEach(member -> member.mount(source));
     }
 
-    private synchronized void withdraw(ServiceReference<?> reference) {
-        var gone = offers.remove(reference);
+    private synchronized void removeSource(ServiceReference<?> reference) {
+        var gone = sources.remove(reference);
         if (gone != null) {
             served.forEach(member -> member.unmount(gone));
         }
@@ -145,7 +145,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
         var name = String.valueOf(reference.getProperty(Member.NAME));
         var opened = new ServedMember(context, name, member, environment);
         synchronized (this) {
-            offers.values().forEach(opened::mount);
+            sources.values().forEach(opened::mount);
             pages.forEach((offered, added) -> mount(opened, offered, added));
             served.add(opened);
         }

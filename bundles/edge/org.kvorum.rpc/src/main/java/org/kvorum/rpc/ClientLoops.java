@@ -4,7 +4,7 @@ package org.kvorum.rpc;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.rpc.net.EventLoops;
+import org.kvorum.http.EventLoops;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;

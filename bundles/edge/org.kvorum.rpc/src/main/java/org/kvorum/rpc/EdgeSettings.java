@@ -5,8 +5,14 @@ import java.time.Duration;
 import java.util.List;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
-import org.kvorum.rpc.http2.GrpcLimits;
-import org.kvorum.rpc.net.ListenUrl;
+import org.kvorum.http.ListenUrl;
+import org.kvorum.http.ServerOptions;
+import org.kvorum.http.ServerSecurity;
+import org.kvorum.http.call.GrpcLimits;
+import org.kvorum.rpc.call.MemberGate;
+import org.kvorum.tls.TlsFiles;
+import org.kvorum.tls.TlsProtocols;
+import org.kvorum.tls.TlsProvider;
 
 /**
  * The settings of the client edge.
@@ -21,9 +27,7 @@ import org.kvorum.rpc.net.ListenUrl;
  * @param gateway whether the JSON gateway is on
  * @param cors the origins that may read answers
  * @param hostWhitelist the hosts that requests may name
- * @param limits the limits of gRPC connections
- * @param security TLS for clients
- * @param sharesPorts whether other processes may listen at the same ports
+ * @param server the limits of connections, and TLS
  * @param timesCalls whether the duration of all calls is measured
  * @param profiles whether clients may read profiles of this process
  */
@@ -38,43 +42,59 @@ record EdgeSettings(
         boolean gateway,
         List<String> cors,
         List<String> hostWhitelist,
-        GrpcLimits limits,
-        ClientSecurity security,
-        boolean sharesPorts,
+        ServerOptions server,
         boolean timesCalls,
         boolean profiles) {
-    /** Like etcd, allow this for the parts of a message around the largest proposal. */
-    private static final int GRPC_OVERHEAD_BYTES = 512 * 1024;
-
     static EdgeSettings of(MemberSettings settings) {
-        int requestBytesMax =
-                (int) Math.min(settings.get(Setting.MAX_REQUEST_BYTES), Integer.MAX_VALUE - GRPC_OVERHEAD_BYTES);
+        int messageBytesMax = GrpcLimits.withOverhead(settings.get(Setting.MAX_REQUEST_BYTES));
         return new EdgeSettings(
                 urls(settings, Setting.LISTEN_CLIENT_URLS),
                 urls(settings, Setting.LISTEN_CLIENT_HTTP_URLS),
                 urls(settings, Setting.LISTEN_METRICS_URLS),
                 (int) Math.min(settings.get(Setting.MAX_TXN_OPS), Integer.MAX_VALUE),
-                requestBytesMax,
+                messageBytesMax - GrpcLimits.OVERHEAD_BYTES,
                 settings.get(Setting.WARNING_UNARY_REQUEST_DURATION),
                 Duration.ofMillis(settings.get(Setting.ELECTION_TIMEOUT)),
                 settings.get(Setting.ENABLE_GRPC_GATEWAY),
                 settings.get(Setting.CORS),
                 settings.get(Setting.HOST_WHITELIST),
-                new GrpcLimits(
-                        requestBytesMax + GRPC_OVERHEAD_BYTES,
+                new ServerOptions(new GrpcLimits(
+                        messageBytesMax,
                         settings.get(Setting.MAX_CONCURRENT_STREAMS),
                         settings.get(Setting.GRPC_KEEPALIVE_MIN_TIME),
                         settings.get(Setting.GRPC_KEEPALIVE_INTERVAL),
-                        settings.get(Setting.GRPC_KEEPALIVE_TIMEOUT)),
-                ClientSecurity.of(settings),
-                settings.get(Setting.SOCKET_REUSE_PORT),
+                        settings.get(Setting.GRPC_KEEPALIVE_TIMEOUT)), security(settings), settings.get(Setting.SOCKET_REUSE_PORT), MemberGate.ERRORS),
                 settings.get(Setting.METRICS).equals("extensive"),
                 settings.get(Setting.ENABLE_PPROF));
     }
 
-    /** Returns the size of the largest message for handlers. */
-    int messageBytesMax() {
-        return requestBytesMax + GRPC_OVERHEAD_BYTES;
+    private static ServerSecurity security(MemberSettings settings) {
+        return new ServerSecurity(
+                new TlsFiles(
+                        settings.get(Setting.CERT_FILE),
+                        settings.get(Setting.KEY_FILE),
+                        settings.get(Setting.TRUSTED_CA_FILE),
+                        settings.get(Setting.CLIENT_CRL_FILE)),
+                settings.get(Setting.CLIENT_CERT_AUTH),
+                settings.get(Setting.CLIENT_CERT_ALLOWED_HOSTNAME),
+                new TlsProtocols(
+                        settings.get(Setting.CIPHER_SUITES),
+                        settings.get(Setting.TLS_MIN_VERSION),
+                        settings.get(Setting.TLS_MAX_VERSION)),
+                provider(settings.get(Setting.TLS_PROVIDER)),
+                settings.dataDirectory().resolve("fixtures/client"),
+                settings.get(Setting.AUTO_TLS) ? settings.get(Setting.SELF_SIGNED_CERT_VALIDITY) : 0);
+    }
+
+    private static TlsProvider provider(String provider) {
+        return switch (provider) {
+            case "auto" -> TlsProvider.AUTO;
+            case "boringssl" -> TlsProvider.BORINGSSL;
+            case "jdk" -> TlsProvider.JDK;
+            default ->
+                throw new IllegalArgumentException(
+                        "--tls-provider must be auto, boringssl or jdk, but is \"" + provider + "\"");
+        };
     }
 
     private static List<ListenUrl> urls(MemberSettings settings, Setting<List<String>> setting) {

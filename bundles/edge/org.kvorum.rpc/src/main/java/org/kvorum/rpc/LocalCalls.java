@@ -17,10 +17,10 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.rpc.http2.CallEvents;
-import org.kvorum.rpc.http2.CallHandler;
-import org.kvorum.rpc.http2.Exchange;
-import org.kvorum.rpc.http2.Request;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallHandler;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Request;
 
 /**
  * Offers all methods of a handler to the transport of grpc-java for clients in the same process. Messages stay encoded.

@@ -10,7 +10,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.rpc.http2.CallHandler;
+import org.kvorum.http.call.CallHandler;
 
 /**
  * A channel to the member's services without a socket, for bundles that are gRPC clients. It is created at the first

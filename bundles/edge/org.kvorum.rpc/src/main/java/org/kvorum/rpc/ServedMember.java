@@ -18,9 +18,9 @@ import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.MetricsRelay;
-import org.kvorum.rpc.call.Mounts;
-import org.kvorum.rpc.http.PageMounts;
-import org.kvorum.rpc.net.EventLoops;
+import org.kvorum.http.EventLoops;
+import org.kvorum.http.grpc.Mounts;
+import org.kvorum.rpc.endpoints.PageMounts;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
@@ -39,14 +39,14 @@ final class ServedMember implements AutoCloseable {
     private final Member member;
     private final Environment environment;
     private final MetricsRelay metrics = new MetricsRelay();
-    private final Mounts mounts = new Mounts(metrics);
+    private final Mounts mounts = new Mounts(metrics, ClientEdge.TRAFFIC_PREFIX);
     private final PageMounts pages = new PageMounts();
-    /** Compares offers by identity, because one service may be registered twice. */
-    private final Map<Offer, List<RpcService>> mounted = Collections.synchronizedMap(new IdentityHashMap<>());
+    /** Compares sources by identity, because one service may be registered twice. */
+    private final Map<ServiceSource, List<RpcService>> mounted = Collections.synchronizedMap(new IdentityHashMap<>());
 
-    private final OfMember<MemberDefinition> settings;
-    private final OfMember<Metrics> registry;
-    private final OfMember<Exposition> exposition;
+    private final MemberServiceTracker<MemberDefinition> settings;
+    private final MemberServiceTracker<Metrics> registry;
+    private final MemberServiceTracker<Exposition> exposition;
 
     private @Nullable ClientEdge edge;
     private volatile @Nullable ServiceRegistration<ClientEndpointReady> ready;
@@ -60,29 +60,29 @@ final class ServedMember implements AutoCloseable {
         this.member = member;
         this.environment = environment;
         this.registry =
-                new OfMember<>(context, Metrics.class, name, now -> metrics.aim(now == null ? Metrics.none() : now));
-        this.exposition = new OfMember<>(context, Exposition.class, name, now -> {});
-        this.settings = new OfMember<>(context, MemberDefinition.class, name, this::changed);
+                new MemberServiceTracker<>(context, Metrics.class, name, now -> metrics.aim(now == null ? Metrics.none() : now));
+        this.exposition = new MemberServiceTracker<>(context, Exposition.class, name, now -> {});
+        this.settings = new MemberServiceTracker<>(context, MemberDefinition.class, name, this::changed);
     }
 
     /** Mounts the services that are for this member. Ignores a bundle that fails to create its services. */
-    void mount(Offer offer) {
+    void mount(ServiceSource source) {
         try {
-            var services = offer.of(name, member, environment);
-            mounted.put(offer, services);
+            var services = source.of(name, member, environment);
+            mounted.put(source, services);
             services.forEach(mounts::mount);
         } catch (RuntimeException failure) {
             // This is code of another bundle. Its exceptions must not affect the other services.
             LOG.atError()
                     .addKeyValue("member", name)
-                    .addKeyValue("source", offer.source())
+                    .addKeyValue("source", source.registered())
                     .setCause(failure)
                     .log("services of another bundle cannot be served");
         }
     }
 
-    void unmount(Offer offer) {
-        var services = mounted.remove(offer);
+    void unmount(ServiceSource source) {
+        var services = mounted.remove(source);
         if (services != null) {
             services.forEach(mounts::unmount);
         }
@@ -102,15 +102,15 @@ final class ServedMember implements AutoCloseable {
         registry.open();
         exposition.open();
         settings.open();
-        var source = settings.getService();
-        if (source == null) {
+        var definition = settings.getService();
+        if (definition == null) {
             // The service has disappeared again, and the member will, too.
             return;
         }
         try {
             var opened = new ClientEdge(
                     member,
-                    EdgeSettings.of(source.current()),
+                    EdgeSettings.of(definition.current()),
                     environment,
                     metrics,
                     accept -> exposition
@@ -123,7 +123,7 @@ final class ServedMember implements AutoCloseable {
             synchronized (this) {
                 edge = opened;
                 // The settings may have changed while the edge was being opened, and there is no other notification.
-                opened.reconfigure(EdgeSettings.of(source.current()));
+                opened.reconfigure(EdgeSettings.of(definition.current()));
             }
             var properties = FrameworkUtil.asDictionary(Map.of(Member.NAME, name));
             var unused = opened.ready()

@@ -7,16 +7,16 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import org.kvorum.api.member.MemberSettings;
-import org.kvorum.rpc.call.Mounts;
+import org.kvorum.http.EventLoops;
+import org.kvorum.http.grpc.Mounts;
+import org.kvorum.rpc.endpoints.PageMounts;
 import org.kvorum.rpc.fake.FakeMember;
-import org.kvorum.rpc.http.PageMounts;
-import org.kvorum.rpc.net.EventLoops;
 
 /** A client edge on a free loopback port, and a client. */
 final class EdgeFixture implements AutoCloseable {
     final FakeMember member;
     final CountingMetrics metrics = new CountingMetrics();
-    final Mounts mounts = new Mounts(metrics);
+    final Mounts mounts = new Mounts(metrics, ClientEdge.TRAFFIC_PREFIX);
     final EventLoops loops = EventLoops.start(2);
     final ClientEdge edge;
 

@@ -33,7 +33,7 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
-import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.fake.FakeMember;
 
 /** Small inputs that become large requests, for a member with a heap of 64 MiB. */
@@ -131,7 +131,7 @@ final class MemoryEdgeTest {
             var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
 
             assertThat(response.statusCode()).isEqualTo(429);
-            assertThat(response.body()).contains(ClientMemory.USED_UP);
+            assertThat(response.body()).contains(MemberGate.ERRORS.noMemory().text());
         }
         awaitIdle();
     }
@@ -142,7 +142,7 @@ final class MemoryEdgeTest {
 
     private static void assertUsedUp(Call call) {
         assertThat(call.status.join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(call.status.join().getDescription()).isEqualTo(ClientMemory.USED_UP);
+        assertThat(call.status.join().getDescription()).isEqualTo(MemberGate.ERRORS.noMemory().text());
     }
 
     /** Fails before a claim that nobody releases ends by itself. */

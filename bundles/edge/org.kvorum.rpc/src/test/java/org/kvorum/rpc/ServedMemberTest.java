@@ -15,10 +15,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.http.EventLoops;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
-import org.kvorum.rpc.net.EventLoops;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
@@ -28,7 +28,7 @@ final class ServedMemberTest {
     @Test
     void ignoresAFactoryThatFails() {
         var asked = new AtomicInteger();
-        var broken = new Offer.Made((member, environment) -> {
+        var broken = new ServiceSource.Factory((member, environment) -> {
             asked.incrementAndGet();
             throw new IllegalStateException("not today");
         });

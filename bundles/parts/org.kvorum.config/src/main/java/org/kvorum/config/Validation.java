@@ -19,7 +19,6 @@ final class Validation {
     private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
     private static final int PORT_BITS = 16;
     private static final long ELECTION_TIMEOUT_MILLIS_MAX = 50_000;
-    private static final List<String> TLS_VERSIONS = List.of("TLS1.2", "TLS1.3");
 
     private final MemberSettings settings;
     private final Set<String> given;
@@ -126,18 +125,13 @@ final class Validation {
     }
 
     private void tls() throws SettingException {
-        var min = settings.get(Setting.TLS_MIN_VERSION);
-        var max = settings.get(Setting.TLS_MAX_VERSION);
-        require(min.isEmpty() || TLS_VERSIONS.contains(min), "unexpected TLS version \"" + min + "\"");
-        require(max.isEmpty() || TLS_VERSIONS.contains(max), "unexpected TLS version \"" + max + "\"");
-        require(
-                max.isEmpty() || min.compareTo(max) <= 0,
-                "min version (" + min + ") is greater than max version (" + max + ")");
-        require(
-                !min.equals("TLS1.3") || settings.get(Setting.CIPHER_SUITES).isEmpty(),
-                "cipher suites cannot be configured when only TLS1.3 is enabled");
-        for (var suite : settings.get(Setting.CIPHER_SUITES)) {
-            require(CipherSuites.known(suite), "unexpected TLS cipher suite \"" + suite + "\"");
+        try {
+            TlsFlags.check(
+                    settings.get(Setting.TLS_MIN_VERSION),
+                    settings.get(Setting.TLS_MAX_VERSION),
+                    settings.get(Setting.CIPHER_SUITES));
+        } catch (IllegalArgumentException e) {
+            throw new SettingException(String.valueOf(e.getMessage()));
         }
     }
 

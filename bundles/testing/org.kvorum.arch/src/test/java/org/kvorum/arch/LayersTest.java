@@ -83,6 +83,18 @@ final class LayersTest {
     }
 
     @Test
+    void theNetworkServerKnowsNothingOfEtcd() throws IOException {
+        var ofEtcd = Set.of("org.kvorum.api.member", "org.kvorum.command", "org.kvorum.proto", "com.google.protobuf");
+        var sources = Bundle.named("org.kvorum.http").sources();
+        assertThat(sources).isNotEmpty();
+        for (var source : sources) {
+            assertThat(source.packagesUsed()).as("%s", source.path()).noneMatch(used -> ofEtcd.stream().anyMatch(used::startsWith));
+            // also in texts and comments
+            assertThat(Files.readString(source.path())).doesNotContainIgnoringCase("etcd").doesNotContain("ErrorCode");
+        }
+    }
+
+    @Test
     void bundlesUseOnlyLowerLayers() {
         assertThat(LAYERS.allowed(new Use("org.kvorum.rpc", "org.kvorum.bytes")))
                 .isTrue();

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy;
 
-import org.kvorum.sockets.NetworkDefaults;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.kvorum.sockets.NetworkDefaults;
+import org.kvorum.text.GoDuration;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -36,7 +38,7 @@ public final class Proxies {
      */
     public static void main(String[] words) {
         NetworkDefaults.apply();
-        var program = new CommandLine(new Proxies()).setExecutionExceptionHandler((failure, command, parsed) -> {
+        var program = commandLine(new Proxies()).setExecutionExceptionHandler((failure, command, parsed) -> {
             LoggerFactory.getLogger(Proxies.class)
                     .atError()
                     .addKeyValue("error", failure.getMessage())
@@ -44,6 +46,11 @@ public final class Proxies {
             return 1;
         });
         System.exit(program.execute(withCommandFirst(words)));
+    }
+
+    /** Returns the parser of a command, which reads durations in Go's notation. */
+    public static CommandLine commandLine(Object command) {
+        return new CommandLine(command).registerConverter(Duration.class, GoDuration::parse);
     }
 
     /** Moves {@code start} before its flags. Like etcd, this program accepts both orders. */

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.kvorum.api.env.MemoryBudget;
-import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.http.call.ServerErrors;
 
 /**
  * A connection to a server, without a socket. When it is closed, all its memory must be free again, and all buffers
@@ -18,7 +19,7 @@ final class Connection implements AutoCloseable {
     static final int MEMORY_BYTES = 256 << 20;
 
     private final MemoryBudget.Pool pool;
-    final ClientMemory memory;
+    final ConnectionMemory memory;
     final EmbeddedChannel channel = new EmbeddedChannel();
 
     /** All bytes of the server so far. */
@@ -28,8 +29,8 @@ final class Connection implements AutoCloseable {
 
     Connection(int memoryBytes) {
         this.pool = new MemoryBudget.Pool(memoryBytes);
-        this.memory = new ClientMemory(pool);
-        memory.part(channel).trust();
+        this.memory = new ConnectionMemory(pool, new ServerErrors(""));
+        memory.account(channel).trust();
         channel.freezeTime();
     }
 

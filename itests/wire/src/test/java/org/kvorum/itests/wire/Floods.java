@@ -20,8 +20,8 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.itests.wire.FramesTarget.Echo;
-import org.kvorum.rpc.http2.GrpcLimits;
 
 /**
  * Inputs in which the client chooses two factors. Each method that is not private sends one whose length is

@@ -9,13 +9,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.rpc.http.EchoPages;
-import org.kvorum.rpc.http2.CallEvents;
-import org.kvorum.rpc.http2.CallHandler;
-import org.kvorum.rpc.http2.Exchange;
-import org.kvorum.rpc.http2.GrpcLimits;
-import org.kvorum.rpc.http2.Http2Connection;
-import org.kvorum.rpc.http2.Request;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallHandler;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.GrpcLimits;
+import org.kvorum.http.call.Request;
+import org.kvorum.http.http2.Http2Connection;
 
 /**
  * A connection of HTTP/2 whose calls and pages repeat their requests. After the preface, the input is either the bytes
@@ -53,11 +52,11 @@ final class FramesTarget implements FuzzTarget {
                 .pipeline()
                 .addLast(new Http2Connection(
                         calls,
-                        EchoPages.with(memory),
+                        EchoPages.with(memory)::open,
                         limits,
                         connection::nanos,
                         null,
-                        memory.part(connection.channel)));
+                        memory.account(connection.channel)));
         connection.send(Unpooled.copiedBuffer("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", StandardCharsets.US_ASCII));
         connection.send(frame(SETTINGS, 0, 0, new byte[0]));
         return connection;

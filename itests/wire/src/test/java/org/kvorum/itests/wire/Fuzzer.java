@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.rpc.http.JsonTarget;
-import org.kvorum.rpc.http2.HpackTarget;
+import org.kvorum.http.http2.HpackTarget;
+import org.kvorum.rpc.gateway.JsonTarget;
 
 /** The entry point for Jazzer, which {@code itests/wire/fuzz} starts. */
 public final class Fuzzer {

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.rpc.http2.Exchange;
-import org.kvorum.rpc.http2.GrpcLimits;
-import org.kvorum.rpc.http2.Request;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.GrpcLimits;
+import org.kvorum.http.call.Request;
 
 /**
  * Messages of gRPC, from the frames to the real services. The input chooses a method, and is then one message, that

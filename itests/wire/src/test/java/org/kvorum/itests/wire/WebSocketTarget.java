@@ -6,7 +6,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
-import org.kvorum.rpc.http.EchoPages;
 
 /**
  * A connection of HTTP/1.1 whose pages repeat their requests. The input is either its bytes from the start, or those

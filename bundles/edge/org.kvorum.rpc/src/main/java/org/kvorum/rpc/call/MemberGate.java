@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
@@ -20,6 +21,7 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -30,13 +32,26 @@ import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestBytes;
+import org.kvorum.http.call.ServerErrors;
+import org.kvorum.http.grpc.Interceptor;
+import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.sockets.Defects;
 
 /**
  * Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
  * streams that require a leader when there has been none for a while.
  */
-public final class MemberGate implements CallGate, AutoCloseable {
+public final class MemberGate implements Interceptor, AutoCloseable {
+    /** The errors of the network server, in the form of etcd's. */
+    public static final ServerErrors ERRORS = new ServerErrors("etcdserver: ");
+
+    /** The methods that change nothing. A method of another bundle may change anything. */
+    private static final Set<String> READ_ONLY = Method.all().stream()
+            .filter(method -> !method.writes())
+            .map(Method::path)
+            .collect(Collectors.toUnmodifiableSet());
+
     /**
      * After an election has failed, streams end at the second check. That is three to four election timeouts after the
      * leader was lost, as in etcd.
@@ -53,10 +68,12 @@ public final class MemberGate implements CallGate, AutoCloseable {
     private static final String OTHER_VERSIONS = "(others)";
 
     private final Member member;
+    private final SlowCalls slowCalls;
     private final Metrics.Counter requests;
+    private final Metrics.Counter streamFailures;
     private final Map<String, CounterSeries> unaryByVersion = new ConcurrentHashMap<>();
     private final Map<String, CounterSeries> streamsByVersion = new ConcurrentHashMap<>();
-    private final Set<LeaderStream> leaderStreams = ConcurrentHashMap.newKeySet();
+    private final Set<Interceptor.Stream> leaderStreams = ConcurrentHashMap.newKeySet();
     private final Cancellable[] monitor = new Cancellable[1];
     private final EventLoop loop;
     private final Duration electionTimeout;
@@ -72,8 +89,9 @@ public final class MemberGate implements CallGate, AutoCloseable {
     private volatile boolean joinedAsVoter;
 
     /** Creates the gate. The caller closes the loop. */
-    public MemberGate(Member member, Metrics metrics, EventLoop loop, Duration electionTimeout) {
+    public MemberGate(Member member, Metrics metrics, SlowCalls slowCalls, EventLoop loop, Duration electionTimeout) {
         this.member = member;
+        this.slowCalls = slowCalls;
         this.loop = loop;
         this.electionTimeout = electionTimeout;
         this.requests = metrics.counter(
@@ -81,6 +99,11 @@ public final class MemberGate implements CallGate, AutoCloseable {
                 "The total number of client requests per client version.",
                 "client_api_version",
                 "type");
+        this.streamFailures = metrics.counter(
+                "etcd_network_server_stream_failures_total",
+                "The number of watch and keep-alive streams that ended with an error of the transport.",
+                "Type",
+                "API");
         this.joined = member.joined();
         var unused = joined.thenRunAsync(this::releaseEarlyCalls, loop);
         loop.execute(this::watchLeader);
@@ -109,7 +132,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
             } else if (method.access() == Access.CHECKED_BY_METHOD) {
                 method.handler().handle(context, request, reply);
             } else {
-                var unused = member.admit(mounted.request(), context.caller(), () -> {
+                var unused = member.admit(request(mounted), context.caller(), () -> {
                             var held = new HeldReply();
                             method.handler().handle(context, request, held);
                             return held.sending;
@@ -157,8 +180,34 @@ public final class MemberGate implements CallGate, AutoCloseable {
         return refusal(context, unaryByVersion, "unary");
     }
 
+    /** Returns a call as the admission sees it, unless the handler passes it to the member itself. */
+    private static Request request(MountedMethod method) {
+        var name = method.fullName();
+        return Request.withoutKeys(new Method(name, !READ_ONLY.contains(name), method.method().access()), "");
+    }
+
     @Override
-    public @Nullable RpcException streamRefusal(MountedMethod method, RpcContext context) {
+    public void answered(MountedMethod method, RpcContext context, long nanos, Bytes request, int responseBytes) {
+        if (nanos > slowCalls.thresholdNanos()) {
+            slowCalls.warn(method.fullName(), context, nanos, request, responseBytes);
+        }
+    }
+
+    @Override
+    public long decodedBytes(MountedMethod method, Bytes request) {
+        return RequestBytes.of(method.fullName(), request);
+    }
+
+    @Override
+    public void receiveFailed(MountedMethod method) {
+        switch (method.method().name()) {
+            case "Watch" -> streamFailures.add(1, "receive", "watch");
+            case "LeaseKeepAlive" -> streamFailures.add(1, "receive", "lease-keepalive");
+            default -> {} // not counted by etcd
+        }
+    }
+
+    private @Nullable RpcException streamRefusal(MountedMethod method, RpcContext context) {
         if (!joinedAsVoter) {
             var refusal = early(method.fullName(), Bytes.EMPTY);
             if (refusal != null) {
@@ -171,7 +220,7 @@ public final class MemberGate implements CallGate, AutoCloseable {
         }
         // The admission decides at once.
         return member.admit(
-                        method.request(), context.caller(), () -> CompletableFuture.<RpcException>completedFuture(null))
+                        request(method), context.caller(), () -> CompletableFuture.<RpcException>completedFuture(null))
                 .exceptionally(RpcException::of)
                 .join();
     }
@@ -194,8 +243,12 @@ public final class MemberGate implements CallGate, AutoCloseable {
                 : auth.identify(token, "");
     }
 
+    /**
+     * A call waits until the member has joined its cluster, through an election if it requires a leader, and for the
+     * login of its token, which may have happened on another member just now.
+     */
     @Override
-    public @Nullable CompletableFuture<Void> turn(MountedMethod method, RpcContext context) {
+    public @Nullable CompletableFuture<Void> delay(MountedMethod method, RpcContext context) {
         if (!joined.isDone()) {
             return method.fullName().equals(STATUS) ? null : thenLogin(afterJoining(context), context);
         }
@@ -206,14 +259,14 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     private CompletableFuture<Void> afterJoining(RpcContext context) {
-        var turn = new CompletableFuture<Void>();
-        Runnable release = () -> turn.complete(null);
+        var delay = new CompletableFuture<Void>();
+        Runnable release = () -> delay.complete(null);
         tooEarly.add(release);
         context.onCancel(() -> tooEarly.remove(release));
         if (joined.isDone()) {
             releaseEarlyCalls();
         }
-        return turn;
+        return delay;
     }
 
     private void releaseEarlyCalls() {
@@ -243,14 +296,18 @@ public final class MemberGate implements CallGate, AutoCloseable {
     }
 
     @Override
-    public void follow(RpcContext context, LeaderStream stream) {
+    public void streamOpened(MountedMethod method, RpcContext context, Interceptor.Stream stream) {
+        var refusal = streamRefusal(method, context);
+        if (refusal != null) {
+            throw refusal;
+        }
         if (wantsLeader(context)) {
             leaderStreams.add(stream);
         }
     }
 
     @Override
-    public void unfollow(LeaderStream stream) {
+    public void streamClosed(Interceptor.Stream stream) {
         leaderStreams.remove(stream);
     }
 

@@ -11,6 +11,7 @@ import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
+import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.LogThrottle;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
@@ -41,7 +42,7 @@ public final class SlowCalls implements SlowRequests {
     }
 
     /** Returns the threshold in nanoseconds. */
-    public long thresholdNanos() {
+    long thresholdNanos() {
         return thresholdNanos;
     }
 
@@ -51,7 +52,7 @@ public final class SlowCalls implements SlowRequests {
     }
 
     /** Logs a call and keeps it for {@link #latest}, unless very many calls are slow. */
-    public void warn(MountedMethod method, RpcContext context, long nanos, Bytes request, int responseBytes) {
+    void warn(String method, RpcContext context, long nanos, Bytes request, int responseBytes) {
         if (!throttle.allows()) {
             return;
         }
@@ -63,7 +64,7 @@ public final class SlowCalls implements SlowRequests {
                     start,
                     duration,
                     context.remoteAddress(),
-                    method.fullName(),
+                    method,
                     content,
                     request.length(),
                     responseBytes));
@@ -75,7 +76,7 @@ public final class SlowCalls implements SlowRequests {
                 .addKeyValue("start time", start)
                 .addKeyValue("time spent", duration)
                 .addKeyValue("remote", context.remoteAddress())
-                .addKeyValue("response type", "/" + method.fullName())
+                .addKeyValue("response type", "/" + method)
                 .addKeyValue("request count", read(() -> count(method, request), 0))
                 .addKeyValue("request size", request.length())
                 .addKeyValue("response count", responseBytes == 0 ? 0 : 1)
@@ -100,16 +101,16 @@ public final class SlowCalls implements SlowRequests {
         }
     }
 
-    private static int count(MountedMethod method, Bytes request) {
-        if (!method.fullName().equals(Method.TXN.path())) {
+    private static int count(String method, Bytes request) {
+        if (!method.equals(Method.TXN.path())) {
             return 1;
         }
         var txn = TxnRequest.decode(request);
         return txn.success().size() + txn.failure().size();
     }
 
-    private static String content(MountedMethod method, Bytes request) {
-        return switch (method.fullName()) {
+    private static String content(String method, Bytes request) {
+        return switch (method) {
             case "etcdserverpb.KV/Range" -> RequestText.of(RangeRequest.decode(request));
             case "etcdserverpb.KV/Put" -> RequestText.of(PutRequest.decode(request));
             case "etcdserverpb.KV/DeleteRange" -> RequestText.of(DeleteRangeRequest.decode(request));

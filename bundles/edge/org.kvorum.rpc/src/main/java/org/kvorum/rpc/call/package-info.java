@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Handles calls before and after their handlers, for gRPC and for the JSON gateway: access checks, metrics and errors.
+ * What a member does before and after the handlers of its calls: admission, users, traces and the log of slow calls.
  */
 @NullMarked
 package org.kvorum.rpc.call;

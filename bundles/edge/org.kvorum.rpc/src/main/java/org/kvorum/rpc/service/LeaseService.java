@@ -26,7 +26,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
-import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.sockets.Defects;
 
 /** {@code etcdserverpb.Lease}. */
@@ -158,7 +158,7 @@ public final class LeaseService implements RpcService {
                 if (waiting.size() == WAITING_MAX) {
                     refusal = RpcException.of(ErrorCode.TOO_MANY_REQUESTS);
                 } else if (!makeRoom()) {
-                    refusal = ClientMemory.usedUp();
+                    refusal = MemberGate.ERRORS.noMemory();
                 } else if (!over) {
                     waiting.add(id);
                 }

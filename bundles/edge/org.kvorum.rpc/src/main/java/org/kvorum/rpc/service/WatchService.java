@@ -19,7 +19,7 @@ import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.rpc.call.ClientMemory;
+import org.kvorum.rpc.call.MemberGate;
 
 /** {@code etcdserverpb.Watch}. */
 public final class WatchService implements RpcService {
@@ -155,7 +155,7 @@ public final class WatchService implements RpcService {
         /** Clients treat this like a stop of the server: they connect again and continue their watches. */
         @Override
         public void ended() {
-            responses.fail(shortOfMemory ? ClientMemory.usedUp() : RpcException.of(ErrorCode.STOPPED));
+            responses.fail(shortOfMemory ? MemberGate.ERRORS.noMemory() : RpcException.of(ErrorCode.STOPPED));
         }
 
         private Bytes encode(WatchMessage message) {

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
-import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.rpc.fake.FakeContext;
@@ -53,11 +50,16 @@ final class SlowCallsTest {
         assertThat(calls.latest().get(10).content()).contains("\"first 50\"");
     }
 
+    @Test
+    void keepsACallWithAMalformedRequest() {
+        var context = new FakeContext(Caller.process(), "1.2.3.4:5");
+        calls.warn(PUT, context, SECOND.toNanos(), Bytes.of((byte) 0x0a, (byte) 0x7f), 0);
+
+        assertThat(calls.latest()).extracting(SlowRequest::content).containsExactly("");
+    }
+
     private void warn(String key) {
-        var method = new RpcMethod.Unary("Put", Access.EVERYBODY, (context, request, reply) -> {});
-        var mounted = new MountedMethod(
-                PUT, method, new MethodMetrics(Metrics.none(), "etcdserverpb.KV", "Put", "unary", false));
-        calls.warn(mounted, new FakeContext(Caller.process(), "1.2.3.4:5"), SECOND.toNanos(), request(key), 7);
+        calls.warn(PUT, new FakeContext(Caller.process(), "1.2.3.4:5"), SECOND.toNanos(), request(key), 7);
     }
 
     private static Bytes request(String key) {

@@ -7,7 +7,6 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.TelemetryFactory.Telemetry;
-import org.kvorum.api.web.WebPages;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Serves clients where there is no framework. Thread-safe. */
@@ -26,21 +25,6 @@ public interface ClientEdgeFactory {
             Environment environment,
             Telemetry telemetry,
             List<RpcServiceFactory> further);
-
-    /**
-     * Opens client listeners without a member, for a proxy. The services check calls on their own.
-     *
-     * @param services all gRPC services
-     * @param pages answers all HTTP requests
-     * @throws java.io.UncheckedIOException if it cannot listen on an address; then nothing is open
-     * @throws IllegalArgumentException if a URL is not valid for listening
-     */
-    Edge open(
-            List<RpcService> services,
-            WebPages pages,
-            MemberSettings settings,
-            Environment environment,
-            Telemetry telemetry);
 
     /** Open client listeners. */
     @ProviderType

@@ -14,9 +14,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.proxy.Addresses;
-import org.kvorum.proxy.DurationConverter;
-import org.kvorum.sockets.ServiceManager;
 import org.kvorum.proxy.SrvOptions;
+import org.kvorum.sockets.ServiceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -66,7 +65,6 @@ public final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--retry-delay",
             paramLabel = "DURATION",
-            converter = DurationConverter.class,
             defaultValue = "1m0s",
             description = "How long an unreachable endpoint is only the last choice (default ${DEFAULT-VALUE}).")
     private Duration retryDelay = Duration.ZERO;

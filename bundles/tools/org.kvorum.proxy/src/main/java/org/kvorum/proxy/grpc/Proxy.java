@@ -21,9 +21,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.rpc.ClientEdgeFactory;
-import org.kvorum.api.rpc.ClientEdgeFactory.Edge;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -65,7 +62,7 @@ final class Proxy implements AutoCloseable {
     private final WatchProxy watches;
     private final @Nullable Leasing leasing;
     private final @Nullable ProxyRegistry registry;
-    private final Edge edge;
+    private final ProxyServer edge;
     private volatile List<String> endpoints;
 
     /**
@@ -110,7 +107,7 @@ final class Proxy implements AutoCloseable {
      * @param server the settings of the client edge
      * @throws java.io.UncheckedIOException if it cannot listen on an address
      */
-    Proxy(Settings settings, MemberSettings server) {
+    Proxy(Settings settings, ProxyServer.Settings server) {
         this.settings = settings;
         this.endpoints = settings.endpoints();
         this.loops = new MultiThreadIoEventLoopGroup(
@@ -140,7 +137,7 @@ final class Proxy implements AutoCloseable {
         var pages = new ProxyPages(
                 upstream, this::probe, settings.endpoints(), settings.connections(), telemetry.exposition(), blocking);
         try {
-            this.edge = load(ClientEdgeFactory.class).open(services(), pages, server, environment, telemetry);
+            this.edge = new ProxyServer(server, services(), pages, environment, telemetry.metrics());
         } catch (RuntimeException e) {
             closeCluster();
             throw e;

@@ -10,25 +10,17 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.config.SettingsReader;
-import org.kvorum.config.SystemHost;
-import org.kvorum.proxy.Addresses;
 import org.kvorum.ctl.ChannelSettings;
-import org.kvorum.proxy.DurationConverter;
-import org.kvorum.sockets.ServiceManager;
 import org.kvorum.ctl.SrvEndpoints;
-import org.kvorum.proxy.SrvOptions;
 import org.kvorum.ctl.TlsSettings;
+import org.kvorum.proxy.SrvOptions;
+import org.kvorum.sockets.ServiceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -55,7 +47,7 @@ public final class StartCommand implements Callable<Integer> {
     private @Nullable CommandSpec spec;
 
     @ArgGroup(validate = false, heading = "%nClients:%n")
-    private Clients clients = new Clients();
+    private ListenOptions clients = new ListenOptions();
 
     @ArgGroup(validate = false, heading = "%nCluster:%n")
     private Cluster cluster = new Cluster();
@@ -72,131 +64,6 @@ public final class StartCommand implements Callable<Integer> {
     /** Creates the command. */
     public StartCommand() {}
 
-    /** The side of the clients. */
-    static final class Clients {
-        @Option(
-                names = "--listen-addr",
-                paramLabel = "HOST:PORT",
-                defaultValue = "127.0.0.1:23790",
-                description = "Address for clients (default ${DEFAULT-VALUE}).")
-        private String listenAddress = "";
-
-        @Option(
-                names = "--metrics-addr",
-                paramLabel = "URL",
-                defaultValue = "",
-                description = "Additional URL for the pages with metrics and health.")
-        private String metricsUrl = "";
-
-        @Option(
-                names = "--cert-file",
-                paramLabel = "FILE",
-                defaultValue = "",
-                description = "Serve TLS with this certificate.")
-        private String certificate = "";
-
-        @Option(
-                names = "--key-file",
-                paramLabel = "FILE",
-                defaultValue = "",
-                description = "The private key of the certificate.")
-        private String key = "";
-
-        @Option(
-                names = "--trusted-ca-file",
-                paramLabel = "FILE",
-                defaultValue = "",
-                description = "Accept only clients with a certificate that is valid by these CA certificates.")
-        private String authorities = "";
-
-        @Option(
-                names = "--client-crl-file",
-                paramLabel = "FILE",
-                defaultValue = "",
-                description = "List of revoked client certificates.")
-        private String revoked = "";
-
-        @Option(
-                names = "--auto-tls",
-                arity = "0..1",
-                fallbackValue = "true",
-                description = "Serve TLS with a certificate that the proxy creates itself.")
-        private boolean autoTls;
-
-        @Option(
-                names = "--self-signed-cert-validity",
-                paramLabel = "YEARS",
-                defaultValue = "1",
-                description = "Validity of that certificate (default ${DEFAULT-VALUE}).")
-        private long certificateYears = 1;
-
-        @Option(
-                names = "--data-dir",
-                paramLabel = "DIRECTORY",
-                defaultValue = "default.proxy",
-                description = "Directory of that certificate (default ${DEFAULT-VALUE}).")
-        private String dataDirectory = "";
-
-        @Option(
-                names = "--listen-cipher-suites",
-                paramLabel = "NAMES",
-                defaultValue = "",
-                description = "Allowed cipher suites, separated by commas; by default those of the JDK.")
-        private String cipherSuites = "";
-
-        @Option(
-                names = "--tls-min-version",
-                paramLabel = "VERSION",
-                defaultValue = "TLS1.2",
-                description = "Oldest version of TLS (default ${DEFAULT-VALUE}).")
-        private String tlsMin = "";
-
-        @Option(
-                names = "--tls-max-version",
-                paramLabel = "VERSION",
-                defaultValue = "",
-                description = "Newest version of TLS.")
-        private String tlsMax = "";
-
-        @Option(
-                names = "--max-concurrent-streams",
-                paramLabel = "COUNT",
-                defaultValue = "4294967295",
-                description = "Most concurrent calls on one connection.")
-        private long streamsMax;
-
-        @Option(
-                names = "--grpc-keepalive-min-time",
-                paramLabel = "DURATION",
-                converter = DurationConverter.class,
-                defaultValue = "5s",
-                description = "Disconnect clients that send pings more often (default ${DEFAULT-VALUE}).")
-        private Duration pingMin = Duration.ZERO;
-
-        @Option(
-                names = "--grpc-keepalive-interval",
-                paramLabel = "DURATION",
-                converter = DurationConverter.class,
-                defaultValue = "2h",
-                description = "How often idle connections are checked (default ${DEFAULT-VALUE}; 0 for never).")
-        private Duration pingInterval = Duration.ZERO;
-
-        @Option(
-                names = "--grpc-keepalive-timeout",
-                paramLabel = "DURATION",
-                converter = DurationConverter.class,
-                defaultValue = "20s",
-                description = "Close a connection without an answer after this time (default ${DEFAULT-VALUE}).")
-        private Duration pingTimeout = Duration.ZERO;
-
-        @Option(
-                names = "--enable-pprof",
-                arity = "0..1",
-                fallbackValue = "true",
-                description = "Offer profiles of the proxy below /debug/pprof/.")
-        private boolean profiles;
-    }
-
     /** The side of the cluster. */
     static final class Cluster {
         @Option(
@@ -210,7 +77,6 @@ public final class StartCommand implements Callable<Integer> {
         @Option(
                 names = "--endpoints-auto-sync-interval",
                 paramLabel = "DURATION",
-                converter = DurationConverter.class,
                 defaultValue = "0s",
                 description = "How often to ask the cluster for its current members (default: never).")
         private Duration endpointsInterval = Duration.ZERO;
@@ -247,7 +113,6 @@ public final class StartCommand implements Callable<Integer> {
         @Option(
                 names = "--dial-keepalive-time",
                 paramLabel = "DURATION",
-                converter = DurationConverter.class,
                 defaultValue = "0s",
                 description = "How often the connection to a member is checked (default: never).")
         private Duration pingInterval = Duration.ZERO;
@@ -255,7 +120,6 @@ public final class StartCommand implements Callable<Integer> {
         @Option(
                 names = "--dial-keepalive-timeout",
                 paramLabel = "DURATION",
-                converter = DurationConverter.class,
                 defaultValue = "20s",
                 description = "Close a connection without an answer after this time (default ${DEFAULT-VALUE}).")
         private Duration pingTimeout = Duration.ZERO;
@@ -266,13 +130,6 @@ public final class StartCommand implements Callable<Integer> {
                 fallbackValue = "true",
                 description = "Also check connections without calls.")
         private boolean pingsWhenIdle;
-
-        @Option(
-                names = "--max-send-bytes",
-                paramLabel = "BYTES",
-                defaultValue = "1572864",
-                description = "Largest request (default ${DEFAULT-VALUE}).")
-        private long sentBytesMax;
 
         @Option(
                 names = "--max-recv-bytes",
@@ -434,44 +291,9 @@ public final class StartCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns the settings of the client edge. */
-    private MemberSettings server() {
-        // each of these flags alone is a mistake, which the client edge explains
-        boolean secure = clients.autoTls
-                || !(clients.certificate + clients.key + clients.authorities + clients.revoked).isEmpty();
-        var url = (secure ? "https://" : "http://") + Addresses.listening(clients.listenAddress);
-        var given = new HashMap<>(Map.of(
-                Setting.LISTEN_CLIENT_URLS.flag(),
-                url,
-                Setting.ADVERTISE_CLIENT_URLS.flag(),
-                url,
-                Setting.DATA_DIR.flag(),
-                clients.dataDirectory,
-                Setting.MAX_REQUEST_BYTES.flag(),
-                String.valueOf(cluster.sentBytesMax),
-                Setting.MAX_CONCURRENT_STREAMS.flag(),
-                String.valueOf(clients.streamsMax),
-                Setting.ENABLE_PPROF.flag(),
-                String.valueOf(clients.profiles)));
-        given.put(Setting.GRPC_KEEPALIVE_MIN_TIME.flag(), clients.pingMin.toNanos() + "ns");
-        given.put(Setting.GRPC_KEEPALIVE_INTERVAL.flag(), clients.pingInterval.toNanos() + "ns");
-        given.put(Setting.GRPC_KEEPALIVE_TIMEOUT.flag(), clients.pingTimeout.toNanos() + "ns");
-        if (!clients.metricsUrl.isEmpty()) {
-            given.put(Setting.LISTEN_METRICS_URLS.flag(), clients.metricsUrl);
-        }
-        if (secure) {
-            given.put(Setting.CERT_FILE.flag(), clients.certificate);
-            given.put(Setting.KEY_FILE.flag(), clients.key);
-            given.put(Setting.AUTO_TLS.flag(), String.valueOf(clients.autoTls));
-            given.put(Setting.SELF_SIGNED_CERT_VALIDITY.flag(), String.valueOf(clients.certificateYears));
-            given.put(Setting.TRUSTED_CA_FILE.flag(), clients.authorities);
-            given.put(Setting.CLIENT_CRL_FILE.flag(), clients.revoked);
-            given.put(Setting.CIPHER_SUITES.flag(), clients.cipherSuites);
-            given.put(Setting.TLS_MIN_VERSION.flag(), clients.tlsMin);
-            given.put(Setting.TLS_MAX_VERSION.flag(), clients.tlsMax);
-        }
+    private ProxyServer.Settings server() {
         try {
-            return new SettingsReader(new SystemHost()).read(given).settings();
+            return clients.settings();
         } catch (IllegalArgumentException e) {
             throw misuse(String.valueOf(e.getMessage()));
         }

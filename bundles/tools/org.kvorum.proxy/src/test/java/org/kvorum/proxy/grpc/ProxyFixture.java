@@ -24,7 +24,7 @@ import org.kvorum.embed.KvorumServer;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
-import picocli.CommandLine;
+import org.kvorum.proxy.Proxies;
 
 /** Members, proxies and clients, which are closed together. */
 final class ProxyFixture implements AutoCloseable {
@@ -52,7 +52,7 @@ final class ProxyFixture implements AutoCloseable {
         var all = new ArrayList<>(List.of("--listen-addr=127.0.0.1:0", "--endpoints=" + endpoints()));
         all.addAll(Arrays.asList(flags));
         var command = new StartCommand();
-        new CommandLine(command).parseArgs(all.toArray(String[]::new));
+        Proxies.commandLine(command).parseArgs(all.toArray(String[]::new));
         var proxy = command.open();
         open.push(proxy::close);
         return proxy;

@@ -37,6 +37,7 @@ import org.kvorum.proto.etcdserverpb.SnapshotRequest;
 import org.kvorum.proto.v3lockpb.LockGrpc;
 import org.kvorum.proto.v3lockpb.LockRequest;
 import org.kvorum.proto.v3lockpb.UnlockRequest;
+import org.kvorum.proxy.Proxies;
 import picocli.CommandLine;
 
 @Timeout(120)
@@ -220,7 +221,7 @@ final class ProxyTest {
 
     private static String mistake(String flag) {
         var command = new StartCommand();
-        new CommandLine(command).parseArgs(flag);
+        Proxies.commandLine(command).parseArgs(flag);
         try {
             command.open();
         } catch (CommandLine.ParameterException | UncheckedIOException e) {

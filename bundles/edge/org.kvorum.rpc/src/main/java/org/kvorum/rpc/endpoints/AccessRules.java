@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.endpoints;
+
+import java.util.List;
+import java.util.Objects;
+import org.kvorum.http.web.HttpExchange;
+import org.kvorum.text.HostPort;
+import org.kvorum.text.JsonString;
+
+/**
+ * Checks the origin and the host of requests. An asterisk, or an empty list of hosts, allows all.
+ *
+ * @param origins the origins whose pages may read answers
+ * @param hosts the hosts that requests may name
+ */
+record AccessRules(List<String> origins, List<String> hosts) {
+    /** Answers requests that are refused, and {@code OPTIONS} requests. Returns whether it has answered. */
+    boolean answered(HttpExchange exchange) {
+        if (refusesHost(exchange)) {
+            return true;
+        }
+        var origin = Objects.requireNonNullElse(exchange.requestHeader("Origin"), "");
+        if (origins.contains("*")) {
+            allow(exchange, "*");
+        } else if (origins.contains(origin)) {
+            allow(exchange, origin);
+        }
+        if (exchange.method().equals("OPTIONS")) {
+            exchange.empty(200);
+            return true;
+        }
+        return false;
+    }
+
+    /** Answers a request that names an unknown host. Returns whether it has answered. */
+    boolean refusesHost(HttpExchange exchange) {
+        var host = HostPort.hostOf(exchange.host());
+        if (!hosts.isEmpty()
+                && !hosts.contains("*")
+                && !hosts.contains(host)
+                && exchange.session().isEmpty()) {
+            exchange.text(421, """
+
+                    The Host header of this request names a host that is not known here.
+
+                    Either use TLS, over which every host is let in, or add the host to those that are known:
+                      etcd --host-whitelist HOST
+                    Without this check a page could reach the server by DNS rebinding (CVE-2018-5702).
+                    """.replace("HOST", JsonString.quote(host)));
+            return true;
+        }
+        return false;
+    }
+
+    private static void allow(HttpExchange exchange, String origin) {
+        exchange.header("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
+        exchange.header("Access-Control-Allow-Origin", origin);
+        exchange.header("Access-Control-Allow-Headers", "accept, content-type, authorization");
+    }
+}

@@ -1,0 +1,183 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.endpoints;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.telemetry.Exposition;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
+import org.kvorum.http.web.HttpRouter;
+import org.kvorum.http.web.Profiles;
+import org.kvorum.rpc.gateway.Gateway;
+import org.kvorum.tls.CertificateNames;
+
+/** Selects the handler for a path. Thread-safe. */
+public final class HttpEndpoints {
+    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final String OLD_PREFIX = "/v3beta/";
+    private static final String PREFIX = "/v3/";
+
+    private final HealthChecks health;
+    private final Pages pages;
+    private final @Nullable Profiles profiles;
+    private final PageMounts contributed;
+    private final AccessRules rules;
+    private final boolean gatewayEnabled;
+    private final Member member;
+    private final boolean usersFromCertificates;
+    private final Supplier<Gateway> newGateway;
+
+    /** Created by its first request, because reading the descriptors takes longer than the rest of the start. */
+    private @Nullable Gateway gateway;
+
+    /**
+     * The settings of the endpoints.
+     *
+     * @param gateway whether the JSON gateway is on
+     * @param cors the origins that may read answers
+     * @param hostWhitelist the hosts that requests may name
+     * @param usersFromCertificates whether the certificates of clients name users
+     * @param pages the pages of other bundles
+     * @param profiles the profiles of this process; {@code null} if clients may not read them
+     * @param scrapes makes the metrics page
+     */
+    public record Options(
+            boolean gateway,
+            List<String> cors,
+            List<String> hostWhitelist,
+            boolean usersFromCertificates,
+            PageMounts pages,
+            @Nullable Profiles profiles,
+            EventLoop scrapes) {}
+
+    /** Creates the endpoints of a member. */
+    public HttpEndpoints(
+            Member member, Metrics metrics, Exposition exposition, Supplier<Gateway> newGateway, Options options) {
+        this.health = new HealthChecks(member, metrics);
+        this.pages = new Pages(member, Member.ETCD_VERSION, exposition, metrics, options.scrapes());
+        this.profiles = options.profiles();
+        this.contributed = options.pages();
+        this.rules = new AccessRules(options.cors(), options.hostWhitelist());
+        this.gatewayEnabled = options.gateway();
+        this.member = member;
+        this.usersFromCertificates = options.usersFromCertificates();
+        this.newGateway = newGateway;
+    }
+
+    /** Routes a request to the endpoints for monitoring: metrics and health, without access rules. */
+    public HttpBody forMetrics(HttpExchange exchange) {
+        return whole(exchange, request -> {
+            if (!request.redirectToCleanPath()) {
+                monitoring(request);
+            }
+        });
+    }
+
+    /** Routes a request to no endpoint, for gRPC ports when HTTP has its own port. */
+    public static HttpBody none(HttpExchange exchange) {
+        return whole(exchange, HttpEndpoints::notFound);
+    }
+
+    /** Routes a request to the endpoints for clients: all of them. */
+    public HttpBody forClients(HttpExchange exchange) {
+        var path = exchange.path();
+        var pages = contributed.find(path);
+        if (pages != null) {
+            // without the headers that allow pages of other origins to read the answer
+            return rules.refusesHost(exchange) ? HttpBody.IGNORED : HttpRouter.of(pages).open(exchange);
+        }
+        boolean forGateway = gatewayEnabled && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
+        if (!forGateway) {
+            return whole(exchange, request -> {
+                if (!rules.answered(request) && !request.redirectToCleanPath()) {
+                    page(request);
+                }
+            });
+        }
+        if (refusesCertificate(exchange) || rules.answered(exchange) || exchange.redirectToCleanPath()) {
+            return HttpBody.IGNORED;
+        }
+        var current = path.startsWith(OLD_PREFIX) ? PREFIX + path.substring(OLD_PREFIX.length()) : path;
+        var served = gateway();
+        if (exchange.wantsWebSocket()) {
+            exchange.upgradeToWebSocket(request -> served.open(request, current), served.bodyBytesMax());
+            return HttpBody.IGNORED;
+        }
+        return served.open(exchange, current);
+    }
+
+    /**
+     * The gateway identifies users only by tokens. Refuses a certificate that names a user, because the request would
+     * not be made as that user.
+     */
+    private boolean refusesCertificate(HttpExchange exchange) {
+        boolean named = usersFromCertificates
+                && member.users().auth().isEnabled()
+                && exchange.session().flatMap(CertificateNames::commonName).isPresent();
+        if (named) {
+            exchange.text(
+                    400,
+                    "CommonName of client sending a request against gateway will be ignored and not used as expected\n");
+        }
+        return named;
+    }
+
+    private void page(HttpExchange exchange) {
+        if (profiles != null && Profiles.serves(exchange.path())) {
+            get(exchange, profiles::serve);
+            return;
+        }
+        switch (exchange.path()) {
+            case "/version" -> get(exchange, pages::version);
+            case "/debug/vars" -> get(exchange, pages::variables);
+            default -> monitoring(exchange);
+        }
+    }
+
+    private void monitoring(HttpExchange exchange) {
+        var path = exchange.path();
+        if (path.equals("/metrics")) {
+            pages.metrics(exchange);
+        } else if (path.equals("/health")) {
+            get(exchange, health::health);
+        } else if (path.equals("/livez") || path.startsWith("/livez/")) {
+            get(exchange, health::livez);
+        } else if (path.equals("/readyz") || path.startsWith("/readyz/")) {
+            get(exchange, health::readyz);
+        } else {
+            notFound(exchange);
+        }
+    }
+
+    private static void notFound(HttpExchange exchange) {
+        exchange.text(404, "404 page not found\n");
+    }
+
+    private static void get(HttpExchange exchange, Consumer<HttpExchange> page) {
+        if (exchange.method().equals("GET")) {
+            page.accept(exchange);
+        } else {
+            exchange.header("Allow", "GET");
+            exchange.text(405, "Method Not Allowed\n");
+        }
+    }
+
+    private static HttpBody whole(HttpExchange exchange, Consumer<HttpExchange> serve) {
+        return HttpBody.whole(
+                BODY_BYTES_MAX, body -> serve.accept(exchange), refusal -> exchange.text(413, refusal + "\n"));
+    }
+
+    private synchronized Gateway gateway() {
+        var made = gateway;
+        if (made == null) {
+            made = newGateway.get();
+            gateway = made;
+        }
+        return made;
+    }
+}

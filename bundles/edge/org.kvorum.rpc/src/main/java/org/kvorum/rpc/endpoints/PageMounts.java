@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.endpoints;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.web.WebPages;
+
+/** The pages of other bundles. They can be added and removed while clients are served. Thread-safe. */
+public final class PageMounts {
+    private final List<Mount> mounts = new CopyOnWriteArrayList<>();
+
+    private record Mount(String path, WebPages pages) {
+        boolean serves(String requested) {
+            return requested.equals(path) || requested.startsWith(path + "/");
+        }
+    }
+
+    /** Creates an object without pages. */
+    public PageMounts() {}
+
+    /** Adds pages below a path. */
+    public void mount(String path, WebPages pages) {
+        mounts.add(new Mount(path, pages));
+    }
+
+    /** Removes pages. */
+    public void unmount(WebPages pages) {
+        mounts.removeIf(mount -> mount.pages().equals(pages));
+    }
+
+    /**
+     * Returns the pages for a path, those with the longest path if there are several; {@code null} if there are none.
+     */
+    @Nullable
+    WebPages find(String path) {
+        Mount best = null;
+        for (var mount : mounts) {
+            if (mount.serves(path)
+                    && (best == null || mount.path().length() > best.path().length())) {
+                best = mount;
+            }
+        }
+        return best == null ? null : best.pages();
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.endpoints;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.telemetry.Exposition;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.Gzip;
+import org.kvorum.http.web.HttpExchange;
+import org.kvorum.sockets.Defects;
+import org.kvorum.text.JsonString;
+
+/** Serves the read-only pages: version, metrics and variables. */
+final class Pages {
+    private static final String FILE_LIMIT = "process_max_fds ";
+
+    private final Member member;
+    private final String version;
+    private final Exposition exposition;
+    private final Metrics metrics;
+    private final Executor loop;
+    private final Metrics.Counter scrapes;
+    private final AtomicInteger scrapesInFlight = new AtomicInteger();
+    private String shownVersion = "";
+
+    Pages(Member member, String version, Exposition exposition, Metrics metrics, Executor loop) {
+        this.member = member;
+        this.loop = loop;
+        this.version = version;
+        this.exposition = exposition;
+        this.metrics = metrics;
+        metrics.gauge(
+                "etcd_server_version",
+                "Which version is running. 1 for 'server_version' label with current version.",
+                List.of("server_version", version),
+                () -> 1);
+        metrics.gauge(
+                "etcd_server_is_learner",
+                "Whether or not this member is a learner. 1 if is, 0 otherwise.",
+                List.of(),
+                () -> member.status().learner() ? 1 : 0);
+        metrics.gauge(
+                "promhttp_metric_handler_requests_in_flight",
+                "Current number of scrapes being served.",
+                List.of(),
+                scrapesInFlight::get);
+        this.scrapes = metrics.counter(
+                "promhttp_metric_handler_requests_total", "Total number of scrapes by HTTP status code.", "code");
+        for (var code : new String[] {"200", "500", "503"}) {
+            scrapes.add(0, code);
+        }
+    }
+
+    void version(HttpExchange exchange) {
+        var status = member.status();
+        exchange.answer(
+                200,
+                "application/json",
+                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(version) + ",\"etcdcluster\":"
+                        + JsonString.quote(status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
+                        + ",\"storage\":"
+                        + JsonString.quote(status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
+                        + "}"));
+    }
+
+    void metrics(HttpExchange exchange) {
+        showClusterVersion();
+        scrapesInFlight.incrementAndGet();
+        var accept = exchange.requestHeader("Accept");
+        boolean gzip = exchange.acceptsGzip();
+        var unused = CompletableFuture.supplyAsync(
+                        () -> {
+                            var page = exposition.page(accept);
+                            return gzip
+                                    ? new Exposition.Page(page.contentType(), Gzip.compress(page.body()))
+                                    : page;
+                        },
+                        loop)
+                .whenComplete(Defects.logged((page, failure) -> {
+                    scrapesInFlight.decrementAndGet();
+                    if (failure != null) {
+                        Defects.log("cannot make the page of the metrics", failure);
+                        scrapes.add(1, "500");
+                        exchange.text(500, RpcException.of(failure).text() + "\n");
+                    } else {
+                        scrapes.add(1, "200");
+                        if (gzip) {
+                            exchange.header("content-encoding", "gzip");
+                        }
+                        exchange.answer(200, page.contentType(), page.body());
+                    }
+                }));
+    }
+
+    /** Updates the metric of the cluster version. The version is a label, so a change must remove the old series. */
+    private synchronized void showClusterVersion() {
+        var clusterVersion = member.status().clusterVersion();
+        if (clusterVersion.equals(shownVersion) || clusterVersion.isEmpty()) {
+            return;
+        }
+        metrics.remove("etcd_cluster_version");
+        int patch = clusterVersion.lastIndexOf('.');
+        metrics.gauge(
+                "etcd_cluster_version",
+                "Which version is running. 1 for 'cluster_version' label with current cluster version",
+                List.of("cluster_version", clusterVersion.substring(0, Math.max(patch, 0))),
+                () -> 1);
+        shownVersion = clusterVersion;
+    }
+
+    /** Answers with the variables of Go's expvar package, as far as they are meaningful here. */
+    void variables(HttpExchange exchange) {
+        var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
+                .whenComplete(Defects.logged((limit, failure) -> {
+                    Defects.log("cannot make the page of the metrics", failure);
+                    variables(exchange, failure == null ? limit : "0");
+                }));
+    }
+
+    /** Reads the limit of open files from the metrics page, which already contains it. */
+    private String fileLimit() {
+        return exposition
+                .page(null)
+                .body()
+                .toStringUtf8()
+                .lines()
+                .filter(line -> line.startsWith(FILE_LIMIT))
+                .map(line -> new BigDecimal(line.substring(FILE_LIMIT.length())).toPlainString())
+                .findFirst()
+                .orElse("0");
+    }
+
+    private void variables(HttpExchange exchange, String fileLimit) {
+        var status = member.status();
+        var runtime = Runtime.getRuntime();
+        var command = new StringBuilder();
+        var info = ProcessHandle.current().info();
+        info.command().ifPresent(program -> command.append(JsonString.quote(program)));
+        info.arguments().ifPresent(arguments -> {
+            for (var argument : arguments) {
+                command.append(',').append(JsonString.quote(argument));
+            }
+        });
+        var raft = "{\"id\":" + JsonString.quote(Long.toHexString(status.memberId())) + ",\"term\":" + status.term()
+                + ",\"commit\":" + status.committedIndex() + ",\"lead\":"
+                + JsonString.quote(Long.toHexString(status.leader())) + ",\"raftState\":"
+                + JsonString.quote(status.leader() == status.memberId() ? "StateLeader" : "StateFollower")
+                + ",\"applied\":" + status.appliedIndex() + ",\"progress\":{},\"leadtransferee\":\"0\"}";
+        exchange.answer(
+                200,
+                "application/json; charset=utf-8",
+                Bytes.utf8("{\n\"cmdline\": [" + command + "],\n\"file_descriptor_limit\": " + fileLimit
+                        + ",\n\"memstats\": {\"Alloc\":"
+                        + (runtime.totalMemory() - runtime.freeMemory()) + ",\"Sys\":" + runtime.totalMemory()
+                        + ",\"HeapSys\":" + runtime.totalMemory() + "},\n\"raft.status\": " + raft + "\n}\n"));
+    }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.gateway;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.grpc.CallContext;
+import org.kvorum.http.grpc.Interceptor;
+import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.web.HttpExchange;
+
+/** The context of an HTTP call: the headers are its metadata, and the end of the connection cancels it. */
+final class GatewayContext extends CallContext {
+    private static final int SHORT_BYTES = 4 * 1024;
+    private static final String PREFIX = "grpcgateway-";
+    private static final Set<String> STANDARD_HEADERS = Set.of(
+            "accept",
+            "accept-charset",
+            "accept-language",
+            "accept-ranges",
+            "authorization",
+            "cache-control",
+            "content-type",
+            "cookie",
+            "date",
+            "expect",
+            "from",
+            "host",
+            "if-match",
+            "if-modified-since",
+            "if-none-match",
+            "if-schedule-tag-match",
+            "if-unmodified-since",
+            "max-forwards",
+            "origin",
+            "pragma",
+            "referer",
+            "user-agent",
+            "via",
+            "warning");
+
+    private final HttpExchange exchange;
+    private final MountedMethod mounted;
+    private final Interceptor interceptor;
+    private final @Nullable Duration timeout;
+
+    /** The memory of the last request; event loop only. */
+    private long requestBytes;
+
+    /** Whether there is a request that a handler may keep; event loop only. */
+    private boolean converted;
+
+    private @Nullable Runnable stopDeadline;
+
+    /**
+     * Reads the headers. A certificate does not identify users, because in etcd it would be that of the gateway itself.
+     *
+     * @throws RpcException if the timeout is invalid
+     */
+    GatewayContext(HttpExchange exchange, MountedMethod mounted, Interceptor interceptor) {
+        super(mounted, interceptor, exchange.memory(), null, exchange::remoteAddress);
+        this.exchange = exchange;
+        this.mounted = mounted;
+        this.interceptor = interceptor;
+        var text = exchange.requestHeader("Grpc-Timeout");
+        var given = text == null || text.isEmpty() ? Duration.ZERO : timeout(text);
+        // As in etcd's gateway, zero means no limit.
+        this.timeout = given.isZero() ? null : given;
+    }
+
+    /**
+     * Converts a request, and counts its memory until the next one or {@link #release}.
+     *
+     * @throws RpcException if it is too large, or there is not enough memory
+     */
+    Bytes convert(MethodDescriptor method, Bytes json, int bytesMax) throws InvalidProtocolBufferException {
+        count((long) JsonRequest.COPIES * json.length());
+        var request = JsonRequest.encode(method.getInputType(), json);
+        if (request.length() > bytesMax) {
+            throw Gateway.tooLarge(request.length(), bytesMax);
+        }
+        count(interceptor.decodedBytes(mounted, request));
+        converted = true;
+        return request;
+    }
+
+    /** A short request is not counted, so that it is served also when memory is short. */
+    private void count(long bytes) {
+        long counted = bytes <= SHORT_BYTES ? 0 : bytes;
+        var refusal = counted == requestBytes ? null : holdOrRefuse(counted - requestBytes);
+        if (refusal != null) {
+            throw refusal;
+        }
+        requestBytes = counted;
+    }
+
+    /** Continues to count the request of a client that has left, until the handler answers. */
+    void abandon() {
+        if (converted) {
+            abandon(0);
+        }
+    }
+
+    @Override
+    public Optional<String> metadata(String name) {
+        var given = exchange.requestHeader("Grpc-Metadata-" + name);
+        if (given == null && name.equals("authorization")) {
+            given = exchange.requestHeader(name);
+        }
+        if (given == null && name.startsWith(PREFIX)) {
+            var standard = name.substring(PREFIX.length());
+            given = STANDARD_HEADERS.contains(standard) ? exchange.requestHeader(standard) : null;
+        }
+        if (given == null && name.equals("x-forwarded-host")) {
+            given = exchange.requestHeader("host");
+        }
+        if (given == null && name.equals("x-forwarded-for")) {
+            given = counted().remoteHost();
+        }
+        return Optional.ofNullable(given);
+    }
+
+    /** Runs the action and cancels the call when the client's timeout has passed. */
+    void startDeadline(Runnable expired) {
+        if (timeout != null) {
+            stopDeadline = exchange.later(timeout, () -> {
+                expired.run();
+                cancel();
+            });
+            onCancel(this::ended);
+        }
+    }
+
+    /** Stops the timeout, because the call was answered. */
+    void ended() {
+        var stop = stopDeadline;
+        if (stop != null) {
+            stop.run();
+        }
+    }
+
+    private static Duration timeout(String text) {
+        try {
+            long amount = Long.parseLong(text.substring(0, text.length() - 1));
+            return switch (text.charAt(text.length() - 1)) {
+                case 'H' -> Duration.ofHours(amount);
+                case 'M' -> Duration.ofMinutes(amount);
+                case 'S' -> Duration.ofSeconds(amount);
+                case 'm' -> Duration.ofMillis(amount);
+                case 'u' -> Duration.ofNanos(Math.multiplyExact(amount, 1_000L));
+                case 'n' -> Duration.ofNanos(amount);
+                default -> throw new RpcException(StatusCode.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
+            };
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw new RpcException(StatusCode.INVALID_ARGUMENT, "invalid grpc-timeout: " + text);
+        }
+    }
+}

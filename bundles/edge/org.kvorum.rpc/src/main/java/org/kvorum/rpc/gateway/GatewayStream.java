@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.gateway;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.grpc.CallContext;
+import org.kvorum.http.grpc.Interceptor;
+import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
+import org.kvorum.sockets.Defects;
+
+/** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
+final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Stream {
+    /** The objects of a request that waits. */
+    private static final int EARLY_OVERHEAD_BYTES = 48;
+
+    private final HttpExchange exchange;
+    private final GatewayContext context;
+    private final MountedMethod mounted;
+    private final MethodDescriptor descriptor;
+    private final JsonMessages messages;
+    private final Interceptor interceptor;
+    private final int requestBytesMax;
+    private final int jsonBytesMax;
+    private final JsonObjects objects = new JsonObjects();
+    private final Object sending = new Object();
+    private volatile @Nullable RequestStream requests;
+
+    /** Requests that have arrived before the stream was open; event loop only. */
+    private final List<Bytes> early = new ArrayList<>(0);
+
+    private int earlyBytes;
+    private boolean endedEarly;
+    private boolean begun;
+    private boolean closed;
+    private boolean halfClosed;
+    private boolean requested;
+
+    GatewayStream(
+            HttpExchange exchange,
+            GatewayContext context,
+            MountedMethod mounted,
+            MethodDescriptor descriptor,
+            JsonMessages messages,
+            Interceptor interceptor,
+            int requestBytesMax,
+            int jsonBytesMax) {
+        this.exchange = exchange;
+        this.context = context;
+        this.mounted = mounted;
+        this.descriptor = descriptor;
+        this.messages = messages;
+        this.interceptor = interceptor;
+        this.requestBytesMax = requestBytesMax;
+        this.jsonBytesMax = jsonBytesMax;
+    }
+
+    void open() {
+        context.startDeadline(() -> abort(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded")));
+        var delay = interceptor.delay(mounted, context);
+        if (delay == null) {
+            openNow();
+        } else {
+            var unused = delay.whenComplete(Defects.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
+                openNow();
+                catchUp();
+            })));
+        }
+    }
+
+    /** Handles what has arrived before the stream was open. */
+    private void catchUp() {
+        early.forEach(this::request);
+        early.clear();
+        earlyBytes = 0;
+        if (endedEarly) {
+            end();
+        }
+    }
+
+    private void openNow() {
+        if (isOver()) {
+            // The client has left during the delay.
+            return;
+        }
+        try {
+            interceptor.streamOpened(mounted, context, this);
+            var opened = mounted.streamHandler().open(context, this);
+            requests = opened;
+            if (context.isCancelled()) {
+                // The stream was ended from outside while it was being opened.
+                opened.cancelled();
+            }
+        } catch (RuntimeException e) {
+            fail(RpcException.of(e));
+        }
+    }
+
+    @Override
+    public void part(Bytes bytes) {
+        if (isOver()) {
+            return;
+        }
+        for (var json : objects.feed(bytes)) {
+            if (requests == null) {
+                early.add(json);
+                earlyBytes += json.length() + EARLY_OVERHEAD_BYTES;
+            } else {
+                request(json);
+            }
+        }
+        int waiting = objects.pendingBytes() + earlyBytes;
+        if (waiting > jsonBytesMax) {
+            abort(Gateway.tooLarge(waiting, jsonBytesMax));
+        }
+    }
+
+    @Override
+    public void end() {
+        if (requests == null && !isOver()) {
+            endedEarly = true;
+            return;
+        }
+        if (takesOne() && !requested) {
+            // A missing body is an empty message.
+            request(Bytes.EMPTY);
+        }
+        halfClose();
+    }
+
+    @Override
+    public int bytes() {
+        return objects.pendingBytes() + earlyBytes;
+    }
+
+    @Override
+    public boolean isStream() {
+        return true;
+    }
+
+    @Override
+    public void refuse(RpcException reason) {
+        objects.clear();
+        early.clear();
+        earlyBytes = 0;
+        abort(reason);
+    }
+
+    @Override
+    public void disconnected() {
+        synchronized (sending) {
+            if (!closed) {
+                closed = true;
+                mounted.metrics().handled(StatusCode.CANCELED);
+            }
+        }
+        over();
+    }
+
+    @Override
+    public void ready() {
+        var open = requests;
+        if (open != null) {
+            open.ready();
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return exchange.isReady();
+    }
+
+    @Override
+    public void send(Bytes response) {
+        synchronized (sending) {
+            if (closed) {
+                return;
+            }
+            if (!begun) {
+                begun = true;
+                exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
+                exchange.begin(200, "application/json");
+            }
+            exchange.part(Bytes.utf8("{\"result\":" + messages.decode(descriptor.getOutputType(), response) + "}\n"));
+            context.counted().responded(response.length());
+            mounted.metrics().sent(response.length());
+        }
+    }
+
+    @Override
+    public void complete() {
+        synchronized (sending) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            mounted.metrics().handled(StatusCode.OK);
+            if (begun) {
+                exchange.end();
+            } else {
+                exchange.answer(200, "application/json", Bytes.EMPTY);
+            }
+        }
+        over();
+    }
+
+    @Override
+    public void fail(RpcException error) {
+        CallContext.logDefect(error);
+        synchronized (sending) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            mounted.metrics().handled(error.code());
+            if (begun) {
+                exchange.part(Bytes.utf8("{\"error\":" + JsonStatus.of(error.code(), error.text()) + "}\n"));
+                exchange.end();
+            } else {
+                Gateway.answer(exchange, error, true);
+            }
+        }
+        over();
+    }
+
+    @Override
+    public void abort(RpcException error) {
+        fail(error);
+    }
+
+    private void request(Bytes json) {
+        var open = requests;
+        // Like etcd's gateway, ignore further requests.
+        if (open == null || halfClosed || isOver() || (requested && takesOne())) {
+            return;
+        }
+        try {
+            var request = context.convert(descriptor, json, requestBytesMax);
+            mounted.metrics().received(request.length());
+            requested = true;
+            open.next(request);
+        } catch (InvalidProtocolBufferException e) {
+            // Like etcd's gateway, treat malformed JSON as the end of the requests, without an error.
+            halfClose();
+        } catch (RpcException e) {
+            abort(e);
+        }
+    }
+
+    private boolean takesOne() {
+        return mounted.method() instanceof RpcMethod.ServerStreaming;
+    }
+
+    private void halfClose() {
+        var open = requests;
+        if (open != null && !halfClosed) {
+            halfClosed = true;
+            open.halfClosed();
+        }
+    }
+
+    private boolean isOver() {
+        synchronized (sending) {
+            return closed;
+        }
+    }
+
+    private void over() {
+        context.counted().end();
+        interceptor.streamClosed(this);
+        context.release();
+        if (context.cancel()) {
+            var open = requests;
+            if (open != null) {
+                open.cancelled();
+            }
+        }
+    }
+}

@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package org.kvorum.rpc.http2;
-
-/** Handles all calls of a port. */
-@FunctionalInterface
-public interface CallHandler {
-    /** Begins a call. Called on the event loop of the connection; must not block. */
-    CallEvents open(Exchange call);
-}

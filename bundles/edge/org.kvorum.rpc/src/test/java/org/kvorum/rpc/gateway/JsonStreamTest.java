@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Message;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.proto.etcdserverpb.DeleteRangeResponse;
+import org.kvorum.proto.etcdserverpb.PutResponse;
+import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.proto.etcdserverpb.ResponseHeader;
+import org.kvorum.proto.etcdserverpb.ResponseOp;
+import org.kvorum.proto.etcdserverpb.TxnResponse;
+import org.kvorum.proto.mvccpb.KeyValue;
+
+/** The text that is written in pieces must equal the text of the library for the whole message. */
+final class JsonStreamTest {
+    private final JsonMessages messages = new JsonMessages();
+    private final Random random = new Random(1);
+
+    @Test
+    void writesNothingOfAnEmptyMessage() throws IOException {
+        assertSame(RangeResponse.getDefaultInstance());
+    }
+
+    @Test
+    void writesLongAndShortPairs() throws IOException {
+        assertSame(range(0, 1, 100, 49_151, 49_152, 49_153, 200_000, 3).build());
+    }
+
+    @Test
+    void writesTransactionsWithLongAnswersInThem() throws IOException {
+        var deleted = DeleteRangeResponse.newBuilder()
+                .setDeleted(2)
+                .addPrevKvs(pair(100_000))
+                .addPrevKvs(pair(7));
+        var inner = TxnResponse.newBuilder()
+                .setHeader(ResponseHeader.getDefaultInstance())
+                .addResponses(ResponseOp.newBuilder().setResponseDeleteRange(deleted));
+        assertSame(TxnResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setRevision(5))
+                .setSucceeded(true)
+                .addResponses(ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()))
+                .addResponses(ResponseOp.newBuilder().setResponseRange(range(70_000, 1)))
+                .addResponses(ResponseOp.newBuilder().setResponseTxn(inner))
+                .build());
+    }
+
+    private RangeResponse.Builder range(int... valueBytes) {
+        var range = RangeResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setClusterId(-1).setRevision(9))
+                .setMore(true)
+                .setCount(valueBytes.length);
+        for (int bytes : valueBytes) {
+            range.addKvs(pair(bytes));
+        }
+        return range;
+    }
+
+    private KeyValue pair(int valueBytes) {
+        var value = new byte[valueBytes];
+        random.nextBytes(value);
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k" + valueBytes))
+                .setModRevision(valueBytes)
+                .setVersion(1)
+                .setValue(ByteString.copyFrom(value))
+                .setLease(3)
+                .build();
+    }
+
+    private void assertSame(Message message) throws IOException {
+        var type = message.getDescriptorForType();
+        var encoded = message.toByteArray();
+        var out = new ByteArrayOutputStream();
+
+        new JsonStream(messages, CodedInputStream.newInstance(encoded), out).write(type);
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(messages.decode(type, Bytes.wrap(encoded)));
+    }
+}

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Tests of calls without a transport. */
-@NullMarked
-package org.kvorum.rpc.grpc;
-
-import org.jspecify.annotations.NullMarked;

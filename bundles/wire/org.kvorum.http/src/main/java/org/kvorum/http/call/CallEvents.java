@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.call;
+
+import org.kvorum.bytes.Bytes;
+
+/** Receives what happens to a call. Called on the event loop of the connection; must not block. */
+public interface CallEvents {
+    /** Called for each message of the client. */
+    void onMessage(Request message);
+
+    /** Called when the client sends no more messages. */
+    void onHalfClose();
+
+    /**
+     * Called when nothing can be sent any more, because the client has disconnected or cancelled the call, or its time
+     * is over.
+     */
+    void onCancel();
+
+    /** Called when everything has been sent, instead of {@link #onCancel}. */
+    void onComplete();
+
+    /** Called when the call is ready again after {@link Exchange#isReady()} has returned {@code false}. */
+    void onReady();
+
+    /** Returns how much memory a message needs when the receiver has decoded it, approximately. */
+    default long decodedBytes(Bytes message) {
+        return message.backingArray().length;
+    }
+
+    /** Returns how much memory the receiver uses for messages that belong together and are not complete. */
+    default int heldBytes() {
+        return 0;
+    }
+}

@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.call;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.MemoryBudget.Pool;
+import org.kvorum.api.rpc.RpcException;
+
+/**
+ * The memory of connections: their requests until they are answered, whatever those have become, and answers that
+ * clients do not read. Thread-safe.
+ *
+ * <p>A connection is untrusted until one of its calls shows credentials, or needs none. The limits keep memory free for
+ * connections that need little, and for trusted ones:
+ *
+ * <pre>
+ *   0        1/4         1/2                  7/8      1
+ *   |---------|-----------|--------------------|-------|
+ *   untrusted  small ones; trusted              small connections, and answers
+ *              then the oldest is closed
+ * </pre>
+ */
+public final class ConnectionMemory {
+    /** The objects of a call, approximately. */
+    public static final int CALL_BYTES = 1024;
+
+    private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("kvorum.memory");
+
+    /** The objects of an idle connection, approximately. */
+    private static final int CONNECTION_BYTES = 4 * 1024;
+
+    /** A connection that uses no more than this is small. */
+    private static final int SMALL_BYTES = 32 * 1024;
+
+    /**
+     * Connections take more than they need, within these bounds, so that most requests do not touch the shared counter.
+     */
+    private static final int SPARE_BYTES_MIN = 2 * 1024;
+
+    private static final int SPARE_BYTES_MAX = 64 * 1024;
+
+    /** After this time, a server has given up every request that does not wait by design. */
+    private static final int ABANDONED_SECONDS = 30;
+
+    private final ServerErrors errors;
+    private final Pool all;
+
+    /** The part of {@link #all} that untrusted connections use. */
+    private final Pool untrustedPool;
+
+    /** The untrusted connections, the oldest first. Guards itself. */
+    private final Set<Channel> untrustedConnections = new LinkedHashSet<>();
+
+    /** Creates the memory in a pool, which others may use too. */
+    public ConnectionMemory(Pool all, ServerErrors errors) {
+        this.all = all;
+        this.untrustedPool = new Pool(all.bytesMax());
+        this.errors = errors;
+    }
+
+    /** Returns the account of a trusted client that has no connection. */
+    public Account account() {
+        return new Account(null);
+    }
+
+    /**
+     * Returns the account of a connection. The first call counts the connection until it is closed, or closes it if there
+     * is no memory. Event loop only.
+     */
+    public Account account(Channel connection) {
+        var existing = accountOf(connection);
+        if (existing != null) {
+            return existing;
+        }
+        var account = new Account(connection);
+        connection.attr(ACCOUNT).set(account);
+        boolean admitted = account.use(CONNECTION_BYTES);
+        synchronized (untrustedConnections) {
+            untrustedConnections.add(connection);
+        }
+        connection.closeFuture().addListener(closed -> account.close());
+        if (!admitted) {
+            var unused = connection.close();
+        }
+        return account;
+    }
+
+    /** Returns the account of a connection; {@code null} if it is not counted. */
+    public static @Nullable Account accountOf(Channel connection) {
+        return connection.attr(ACCOUNT).get();
+    }
+
+    private boolean take(long bytes, boolean untrusted, boolean small, long limit) {
+        long max = all.bytesMax();
+        if (untrusted && !untrustedPool.take(bytes, small ? max / 2 : max / 4)) {
+            if (!small) {
+                return false;
+            }
+            // Every connection is untrusted at first, so old ones must not keep new ones out.
+            for (long freed = 0; freed < bytes; freed += CONNECTION_BYTES) {
+                closeOldestUntrusted();
+            }
+            if (!untrustedPool.take(bytes, max / 8 * 5)) {
+                return false;
+            }
+        }
+        boolean taken = all.take(bytes, limit);
+        if (!taken && untrusted) {
+            untrustedPool.release(bytes);
+        }
+        return taken;
+    }
+
+    private long largeLimit() {
+        return all.bytesMax() / 8 * 7;
+    }
+
+    private boolean isShort(boolean untrusted) {
+        return all.used() > largeLimit() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
+    }
+
+    private void release(long bytes, boolean untrusted) {
+        all.release(bytes);
+        if (untrusted) {
+            untrustedPool.release(bytes);
+        }
+    }
+
+    private void closeOldestUntrusted() {
+        Channel oldest;
+        synchronized (untrustedConnections) {
+            if (untrustedConnections.isEmpty()) {
+                return;
+            }
+            oldest = untrustedConnections.iterator().next();
+            untrustedConnections.remove(oldest);
+        }
+        // Not at once, because it may be the connection that is being read.
+        oldest.eventLoop().execute(() -> {
+            var unused = oldest.close();
+        });
+    }
+
+    /**
+     * Counts the memory that one connection uses. Only its event loop may call the methods that are not marked as
+     * thread-safe.
+     */
+    public final class Account {
+        private final @Nullable Channel connection;
+        private volatile boolean trusted;
+
+        /** Whether {@link #taken} is counted as untrusted. */
+        private boolean untrusted;
+
+        /**
+         * Whether answers have taken memory beyond the limit for requests, whose spare part is not for new requests
+         * either.
+         */
+        private boolean beyond;
+
+        /**
+         * Whether the client has left calls that are still counted, when memory was short. It gets no more until that
+         * has passed.
+         */
+        private volatile boolean overdrawn;
+
+        private long used;
+        private long taken;
+        private boolean closed;
+
+        private Account(@Nullable Channel connection) {
+            this.connection = connection;
+            this.trusted = connection == null;
+            this.untrusted = connection != null;
+        }
+
+        /** Returns the error for a request for which there is not enough memory. Thread-safe. */
+        public RpcException refusal() {
+            return errors.noMemory();
+        }
+
+        /** Returns whether the client has shown credentials, or needs none. Thread-safe. */
+        public boolean isTrusted() {
+            return trusted;
+        }
+
+        /** Notes that the client has shown credentials, or needs none. Thread-safe. */
+        public void trust() {
+            if (!trusted) {
+                trusted = true;
+                forget();
+            }
+        }
+
+        private void forget() {
+            synchronized (untrustedConnections) {
+                untrustedConnections.remove(connection);
+            }
+        }
+
+        /**
+         * Adds the change to what the connection uses. Returns {@code false}, and adds nothing, if there is not enough
+         * memory.
+         */
+        public boolean use(long change) {
+            return use(change, false);
+        }
+
+        /** Like {@link #use}, for answers. They may use more than requests, because the work for them is done. */
+        public boolean useForAnswers(long change) {
+            return use(change, true);
+        }
+
+        private boolean use(long change, boolean answers) {
+            if (closed) {
+                return true;
+            }
+            if (untrusted && trusted) {
+                untrusted = false;
+                untrustedPool.release(taken);
+            }
+            if (overdrawn && !answers && change > 0) {
+                overdrawn = isShort(untrusted);
+                if (overdrawn) {
+                    return false;
+                }
+            }
+            long next = used + change;
+            if (beyond && !answers && change > 0 && next > SMALL_BYTES) {
+                beyond = all.used() > largeLimit();
+                if (beyond) {
+                    return false;
+                }
+            }
+            long spare = Math.max(SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, next / 2));
+            if (next > taken) {
+                boolean small = next <= SMALL_BYTES;
+                if (!take(next + spare - taken, untrusted, small, small || answers ? all.bytesMax() : largeLimit())) {
+                    return false;
+                }
+                beyond |= answers && all.used() > largeLimit();
+                taken = next + spare;
+            } else if (taken - next > 2 * (spare + SPARE_BYTES_MIN)) {
+                release(taken - next - spare, untrusted);
+                taken = next + spare;
+            }
+            used = next;
+            return true;
+        }
+
+        /**
+         * Returns a counter for memory that other threads release, or that stays in use after the connection is closed.
+         * Thread-safe.
+         */
+        public Claim claim() {
+            return new Claim(this);
+        }
+
+        /** Returns everything but the claims, at the end of the connection. */
+        public void close() {
+            if (!closed) {
+                closed = true;
+                release(taken, untrusted);
+                forget();
+            }
+        }
+    }
+
+    /** Counts the memory of one call beyond its messages. Thread-safe. */
+    public final class Claim {
+        private final Account account;
+        private final boolean untrusted;
+        private @Nullable CompletableFuture<Boolean> abandoned;
+        private long held;
+        private boolean closed;
+
+        private Claim(Account account) {
+            this.account = account;
+            this.untrusted = !account.trusted;
+        }
+
+        /**
+         * Adds the change. Returns {@code false}, and adds nothing, if there is not enough memory. Counts nothing after
+         * {@link #close}.
+         */
+        public synchronized boolean hold(long change) {
+            if (closed) {
+                return true;
+            }
+            if (change <= 0) {
+                release(-change, untrusted);
+            } else if (!take(change, untrusted, false, largeLimit())) {
+                return false;
+            }
+            held += change;
+            return true;
+        }
+
+        /**
+         * Notes that the client has left while the server still works for it. The claim lasts until it is closed, at
+         * most half a minute.
+         *
+         * @param bytes more memory that is in use already, so that it cannot be refused
+         */
+        public synchronized void abandon(long bytes) {
+            if (!closed && abandoned == null) {
+                all.take(bytes, Long.MAX_VALUE);
+                untrustedPool.take(untrusted ? bytes : 0, Long.MAX_VALUE);
+                held += bytes;
+                account.overdrawn = isShort(untrusted);
+                var timeout = new CompletableFuture<Boolean>();
+                var unused = timeout.completeOnTimeout(true, ABANDONED_SECONDS, TimeUnit.SECONDS)
+                        .thenRun(this::close);
+                abandoned = timeout;
+            }
+        }
+
+        /** Releases everything. */
+        public synchronized void close() {
+            if (!closed) {
+                closed = true;
+                release(held, untrusted);
+                if (abandoned != null) {
+                    abandoned.complete(true);
+                }
+            }
+        }
+    }
+}

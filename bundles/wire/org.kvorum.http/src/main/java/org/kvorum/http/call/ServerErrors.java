@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.call;
+
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+
+/**
+ * The errors with which the server itself ends calls.
+ *
+ * @param prefix the beginning of their texts, such as the name of the program and a colon
+ */
+public record ServerErrors(String prefix) {
+    /** Returns the error when the memory of the connections is used up. */
+    public RpcException noMemory() {
+        return new RpcException(
+                StatusCode.RESOURCE_EXHAUSTED,
+                prefix + "too many requests are unfinished, or too many answers unread: try again later");
+    }
+
+    /** Returns the error when the memory for long answers is used up. */
+    public RpcException noMemoryForLongAnswers() {
+        return new RpcException(
+                StatusCode.RESOURCE_EXHAUSTED,
+                prefix + "too many large answers are being read: read fewer at once, or in parts, with a limit");
+    }
+
+    /** Returns the error when the server stops. */
+    public RpcException stopped() {
+        return new RpcException(StatusCode.UNAVAILABLE, prefix + "server stopped");
+    }
+}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Call;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.UnaryReply;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.sockets.Defects;
+
+/**
+ * The state of a call on any transport: its client, its memory and its cancellation. A subclass adds the metadata.
+ * Thread-safe.
+ */
+public abstract class CallContext implements RpcContext {
+    final MountedMethod mounted;
+    final Interceptor interceptor;
+
+    /** The call as the limits of clients count it. */
+    final Call counted;
+
+    private final ConnectionMemory.@Nullable Account memory;
+    private final @Nullable String certificateUser;
+    private @Nullable List<Runnable> onCancel;
+    private boolean cancelled;
+    private volatile ConnectionMemory.@Nullable Claim claim;
+    private volatile boolean released;
+
+    /**
+     * Creates the state of a new call.
+     *
+     * @param memory the memory of the connection; {@code null} if it is not counted
+     * @param certificateUser the user that the certificate of the client names; {@code null} if there is none
+     * @param remoteAddress returns the host and port of the client
+     */
+    protected CallContext(
+            MountedMethod mounted,
+            Interceptor interceptor,
+            ConnectionMemory.@Nullable Account memory,
+            @Nullable String certificateUser,
+            Supplier<String> remoteAddress) {
+        this.mounted = mounted;
+        this.interceptor = interceptor;
+        this.memory = memory;
+        this.certificateUser = certificateUser;
+        this.counted = new Call(
+                mounted.fullName(),
+                mounted.method() instanceof RpcMethod.Bidirectional,
+                Objects.requireNonNullElse(certificateUser, ""),
+                remoteAddress);
+    }
+
+    /** Returns the call as the limits of clients count it. */
+    public final Call counted() {
+        return counted;
+    }
+
+    @Override
+    public final String remoteAddress() {
+        return counted.remoteAddress();
+    }
+
+    @Override
+    public Caller caller() {
+        return identify().in(counted);
+    }
+
+    /** Returns the client. Trusts its connection if that is a user. */
+    final Caller identify() {
+        var caller = interceptor.identify(this, certificateUser);
+        if (memory != null && caller.kind() == Caller.Kind.USER) {
+            memory.trust();
+        }
+        return caller;
+    }
+
+    /** Counts the call, and finds out whether its connection is trusted. Call this before the first request is read. */
+    public final void start() {
+        mounted.metrics().started();
+        if (memory == null || memory.isTrusted()) {
+            return;
+        }
+        if (interceptor.needsCredentials()) {
+            var unused = identify();
+        } else {
+            memory.trust();
+        }
+    }
+
+    /** Passes the request of a unary call through the interceptor to its handler, now or after a delay. */
+    public final void handle(RpcMethod.Unary method, Bytes request, UnaryReply reply) {
+        var delay = interceptor.delay(mounted, this);
+        if (delay == null) {
+            handleNow(method, request, reply);
+        } else {
+            var unused = delay.whenComplete(Defects.logged((done, failure) -> handleNow(method, request, reply)));
+        }
+    }
+
+    private void handleNow(RpcMethod.Unary method, Bytes request, UnaryReply reply) {
+        try {
+            interceptor.handle(mounted, method, this, request, reply);
+        } catch (RuntimeException e) {
+            reply.fail(RpcException.of(e));
+        }
+    }
+
+    @Override
+    public final boolean hold(long bytes) {
+        var open = claim();
+        return open == null || open.hold(bytes);
+    }
+
+    /** Like {@link #hold}, but returns the error for the client if there is not enough memory, else {@code null}. */
+    public final @Nullable RpcException holdOrRefuse(long bytes) {
+        return memory == null || hold(bytes) ? null : memory.refusal();
+    }
+
+    /**
+     * Charges the call for a long response. For the limits, the call then lasts until the returned message is released.
+     * Returns {@code null}, and fails the reply, if there is not enough memory.
+     */
+    public final @Nullable LongMessage charge(LongMessage response, UnaryReply reply) {
+        var refusal = holdOrRefuse(response.heldBytes());
+        if (refusal != null) {
+            response.release();
+            reply.fail(refusal);
+            return null;
+        }
+        counted.responded(response.length());
+        return new CountedMessage(response, counted);
+    }
+
+    /**
+     * Continues to count the call after its client has left, until {@link #release}.
+     *
+     * @param requestBytes memory of its request that is not counted by {@link #hold}
+     */
+    public final void abandon(long requestBytes) {
+        var open = released ? null : claim();
+        if (open != null) {
+            open.abandon(ConnectionMemory.CALL_BYTES + requestBytes);
+        }
+    }
+
+    /** Releases what {@link #hold} and {@link #abandon} have counted, and will count. */
+    public final void release() {
+        released = true;
+        var open = claim;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private synchronized ConnectionMemory.@Nullable Claim claim() {
+        if (claim == null && memory != null) {
+            claim = memory.claim();
+            if (released) {
+                release();
+            }
+        }
+        return claim;
+    }
+
+    @Override
+    public final void onCancel(Runnable action) {
+        synchronized (this) {
+            if (!cancelled) {
+                if (onCancel == null) {
+                    onCancel = new ArrayList<>(1);
+                }
+                onCancel.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    @Override
+    public final synchronized boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Marks the call as canceled and runs the registered actions. Returns {@code false} if it was canceled before. */
+    public final boolean cancel() {
+        List<Runnable> actions;
+        synchronized (this) {
+            if (cancelled) {
+                return false;
+            }
+            cancelled = true;
+            actions = onCancel == null ? List.of() : onCancel;
+            onCancel = null;
+        }
+        actions.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Logs the cause of an error for the client if it is a defect of the server. */
+    public static void logDefect(RpcException error) {
+        Defects.log("a request has failed by an error in the server", error.getCause());
+    }
+}

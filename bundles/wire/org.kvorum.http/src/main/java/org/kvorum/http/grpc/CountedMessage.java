@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.util.Iterator;
+import org.kvorum.api.auth.Call;
+import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.bytes.Bytes;
+
+/** A long response. For the limits, its call lasts until it is released. */
+record CountedMessage(LongMessage message, Call call) implements LongMessage {
+    @Override
+    public long length() {
+        return message.length();
+    }
+
+    @Override
+    public long heldBytes() {
+        return message.heldBytes();
+    }
+
+    @Override
+    public long partBytesMax() {
+        return message.partBytesMax();
+    }
+
+    @Override
+    public Iterator<Bytes> parts() {
+        return message.parts();
+    }
+
+    @Override
+    public void release() {
+        call.end();
+        message.release();
+    }
+}

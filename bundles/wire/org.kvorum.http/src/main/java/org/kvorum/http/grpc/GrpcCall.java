@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.util.Optional;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.sockets.AddressText;
+
+/**
+ * The common part of unary calls and streams. One object is the listener, the context and the reply of a call, to avoid
+ * allocations: calls are frequent and short.
+ */
+abstract sealed class GrpcCall extends CallContext implements CallEvents permits UnaryCall, StreamCall {
+    final Exchange call;
+    final GrpcMethods methods;
+    private final long startNanos;
+
+    GrpcCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
+        super(mounted, methods.interceptor(), call.memory(), call.certificateUser(), () -> address(call));
+        this.call = call;
+        this.methods = methods;
+        this.startNanos = methods.nanos();
+    }
+
+    private static String address(Exchange call) {
+        var address = call.remoteAddress();
+        return address == null ? "" : AddressText.of(address);
+    }
+
+    @Override
+    public Optional<String> metadata(String name) {
+        return Optional.ofNullable(call.header(name));
+    }
+
+    /** A call without a socket comes from a bundle in the same process; it may still present a token. */
+    @Override
+    public Caller caller() {
+        var caller = identify();
+        return (!call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process()).in(counted);
+    }
+
+    @Override
+    public long decodedBytes(Bytes message) {
+        return interceptor.decodedBytes(mounted, message);
+    }
+
+    /** Counts the end of the call. Returns its duration in nanoseconds. */
+    final long handled(StatusCode code) {
+        long nanos = methods.nanos() - startNanos;
+        mounted.metrics().handled(code);
+        mounted.metrics().took(nanos);
+        return nanos;
+    }
+
+    static RpcException secondRequest() {
+        return new RpcException(StatusCode.INTERNAL, "grpc: more than one request came");
+    }
+
+    static RpcException noRequest() {
+        return new RpcException(StatusCode.INTERNAL, "grpc: no request came before the end of the stream");
+    }
+}

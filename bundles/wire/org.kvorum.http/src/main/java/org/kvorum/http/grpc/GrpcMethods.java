@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallHandler;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Request;
+
+/**
+ * Provides the mounted methods to gRPC. Each call looks up its method, so that services can change while the port is
+ * open. Thread-safe.
+ */
+public final class GrpcMethods implements CallHandler {
+    private final Mounts mounts;
+    private final Interceptor interceptor;
+    private final LongAnswers longAnswers;
+    private final Ticker ticker;
+    private final Set<StreamCall> streams = ConcurrentHashMap.newKeySet();
+
+    /** Creates the handler. The caller closes {@code longAnswers}. */
+    public GrpcMethods(Mounts mounts, Interceptor interceptor, LongAnswers longAnswers, Ticker ticker) {
+        this.mounts = mounts;
+        this.interceptor = interceptor;
+        this.longAnswers = longAnswers;
+        this.ticker = ticker;
+    }
+
+    @Override
+    public CallEvents open(Exchange call) {
+        var mounted = mounts.find(call.method());
+        if (mounted == null) {
+            return refuseUnknown(call);
+        }
+        if (mounted.method() instanceof RpcMethod.Unary unary) {
+            return new UnaryCall(call, mounted, unary, this);
+        }
+        var stream = new StreamCall(call, mounted, this);
+        stream.open();
+        return stream;
+    }
+
+    /** Ends all streams with the error. */
+    public void abortStreams(RpcException error) {
+        streams.forEach(stream -> stream.abort(error));
+    }
+
+    Interceptor interceptor() {
+        return interceptor;
+    }
+
+    LongAnswers longAnswers() {
+        return longAnswers;
+    }
+
+    long nanos() {
+        return ticker.nanos();
+    }
+
+    void opened(StreamCall stream) {
+        streams.add(stream);
+    }
+
+    void closed(StreamCall stream) {
+        streams.remove(stream);
+    }
+
+    /** Ends a call with the error text of grpc-go. */
+    private CallEvents refuseUnknown(Exchange call) {
+        var name = call.method();
+        int slash = name.lastIndexOf('/');
+        var service = slash < 0 ? "" : name.substring(0, slash);
+        call.end(
+                StatusCode.UNIMPLEMENTED,
+                mounts.hasService(service)
+                        ? "unknown method " + name.substring(slash + 1) + " for service " + service
+                        : "unknown service " + service);
+        return Ignored.EVENTS;
+    }
+
+    /** The events of a call that has ended already. */
+    private enum Ignored implements CallEvents {
+        EVENTS;
+
+        @Override
+        public void onMessage(Request message) {}
+
+        @Override
+        public void onHalfClose() {}
+
+        @Override
+        public void onCancel() {}
+
+        @Override
+        public void onComplete() {}
+
+        @Override
+        public void onReady() {}
+    }
+}

@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Request;
+import org.kvorum.sockets.Defects;
+
+/**
+ * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
+ * serializes them.
+ */
+final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.Stream {
+    /** A stream is not ready while more bytes than this wait in the transport. */
+    private static final int READY_BYTES = 256 * 1024;
+
+    private static final int LARGE_BYTES = 16 * 1024;
+
+    private volatile @Nullable RequestStream requests;
+
+    private volatile boolean halfClosed;
+
+    /** Whether a request has arrived; event loop only. */
+    private boolean requested;
+
+    /** Whether the next request is held back until there is room for its answer; event loop only. */
+    private boolean heldBack;
+
+    /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
+    private volatile @Nullable Bytes largeRequest;
+
+    private final Object sending = new Object();
+    private boolean closed;
+
+    StreamCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
+        super(call, mounted, methods);
+    }
+
+    void open() {
+        start();
+        call.readyBytes(READY_BYTES);
+        var delay = interceptor.delay(mounted, this);
+        if (delay == null) {
+            openNow();
+        } else {
+            var unused = delay.whenComplete(Defects.logged((done, failure) -> openNow()));
+        }
+    }
+
+    private void openNow() {
+        if (isOver()) {
+            // The client has left during the delay.
+            return;
+        }
+        try {
+            interceptor.streamOpened(mounted, this, this);
+            methods.opened(this);
+            var opened = mounted.streamHandler().open(this, this);
+            requests = opened;
+            if (isOver() && isCancelled()) {
+                // The stream was ended from outside while it was being opened.
+                opened.cancelled();
+            } else if (halfClosed) {
+                opened.halfClosed();
+            }
+        } catch (RuntimeException e) {
+            fail(RpcException.of(e));
+            return;
+        }
+        call.request(1);
+    }
+
+    @Override
+    public void onMessage(Request received) {
+        var message = received.message();
+        mounted.metrics().received(message.length());
+        var refusal = requested && takesOne() ? secondRequest() : received.refusal();
+        if (refusal != null) {
+            interceptor.receiveFailed(mounted);
+            abort(refusal);
+            return;
+        }
+        requested = true;
+        largeRequest = takesOne() && message.length() > LARGE_BYTES ? message : null;
+        var opened = requests;
+        if (opened != null && !isOver()) {
+            opened.next(message);
+            heldBack = true;
+            requestNext();
+        }
+    }
+
+    /**
+     * Requests the next message, if there is room for its answer. Otherwise, a client that sends without reading would
+     * fill the memory with answers.
+     */
+    private void requestNext() {
+        if (heldBack && call.isReady()) {
+            heldBack = false;
+            call.request(1);
+        }
+    }
+
+    private boolean takesOne() {
+        return mounted.method() instanceof RpcMethod.ServerStreaming;
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (!requested && takesOne()) {
+            abort(noRequest());
+            return;
+        }
+        // Set this before reading `requests`: the stream may be opened on another thread just now.
+        halfClosed = true;
+        var opened = requests;
+        if (opened != null) {
+            opened.halfClosed();
+        }
+    }
+
+    @Override
+    public void onCancel() {
+        synchronized (sending) {
+            if (!closed) {
+                closed = true;
+                handled(StatusCode.CANCELED);
+            }
+        }
+        over();
+    }
+
+    @Override
+    public void onComplete() {
+        over();
+    }
+
+    @Override
+    public void onReady() {
+        var opened = requests;
+        if (opened != null) {
+            opened.ready();
+        }
+        requestNext();
+    }
+
+    @Override
+    public boolean isReady() {
+        return call.isReady();
+    }
+
+    @Override
+    public void send(Bytes response) {
+        synchronized (sending) {
+            if (!closed) {
+                counted.responded(response.length());
+                call.send(response);
+                mounted.metrics().sent(response.length());
+            }
+        }
+    }
+
+    /** Sends responses together, so that the transport needs only one flush and, if possible, one frame. */
+    @Override
+    public void sendAll(Iterable<Bytes> responses) {
+        synchronized (sending) {
+            for (var response : responses) {
+                send(response);
+            }
+        }
+    }
+
+    @Override
+    public void complete() {
+        answered();
+        synchronized (sending) {
+            if (!closed) {
+                closed = true;
+                counted.end();
+                call.end(StatusCode.OK, "");
+                handled(StatusCode.OK);
+            }
+        }
+    }
+
+    @Override
+    public void fail(RpcException error) {
+        logDefect(error);
+        answered();
+        synchronized (sending) {
+            if (!closed) {
+                closed = true;
+                call.end(error.code(), error.text());
+                handled(error.code());
+            }
+        }
+    }
+
+    /** Ends the stream from outside. The handler is notified of a cancellation. */
+    @Override
+    public void abort(RpcException error) {
+        fail(error);
+        over();
+    }
+
+    private void answered() {
+        largeRequest = null;
+        release();
+    }
+
+    private boolean isOver() {
+        synchronized (sending) {
+            return closed;
+        }
+    }
+
+    private void over() {
+        counted.end();
+        interceptor.streamClosed(this);
+        methods.closed(this);
+        var large = largeRequest;
+        if (large == null) {
+            release();
+        } else if (!isCancelled()) {
+            abandon(decodedBytes(large));
+        }
+        if (cancel()) {
+            var opened = requests;
+            if (opened != null) {
+                opened.cancelled();
+            }
+        }
+    }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.UnaryReply;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Request;
+
+/** A unary call. Its events arrive on the event loop of the connection; any thread may reply. */
+final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
+    /** The most bytes of a long answer that may wait in the transport. */
+    private static final int READY_BYTES = 512 * 1024;
+
+    private final RpcMethod.Unary method;
+    private @Nullable Bytes request;
+
+    /** The client. It is identified only once, because that may mean to verify a signature. */
+    private @Nullable Caller caller;
+
+    /** The way of a streamed answer; {@code null} if it is sent in one piece. */
+    private volatile @Nullable PacedOutput paced;
+
+    /** Releases the memory that was reserved for the answer. */
+    private volatile @Nullable Runnable whenSent;
+
+    /** Whether the request was refused already, so that no handler may answer it; event loop only. */
+    private boolean refused;
+
+    /** Whether the request is passed on; event loop only. */
+    private boolean begun;
+
+    UnaryCall(Exchange call, MountedMethod mounted, RpcMethod.Unary method, GrpcMethods methods) {
+        super(call, mounted, methods);
+        this.method = method;
+        start();
+        // Request two messages, to detect a client that sends more than one.
+        call.request(2);
+    }
+
+    @Override
+    public void onMessage(Request received) {
+        mounted.metrics().received(received.message().length());
+        var refusal = request == null ? received.refusal() : secondRequest();
+        if (refusal != null && !refused) {
+            refused = true;
+            fail(refusal);
+        }
+        request = received.message();
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (refused) {
+            return;
+        }
+        var message = request;
+        if (message == null) {
+            fail(noRequest());
+            return;
+        }
+        begun = true;
+        handle(method, message, this);
+    }
+
+    @Override
+    public Caller caller() {
+        var known = caller;
+        if (known == null) {
+            known = super.caller();
+            caller = known;
+        }
+        return known;
+    }
+
+    @Override
+    public String owner() {
+        return counted.owner();
+    }
+
+    @Override
+    public void onCancel() {
+        if (begun && request != null) {
+            abandon(decodedBytes(request));
+        }
+        cancel();
+    }
+
+    @Override
+    public void send(Bytes response) {
+        counted.responded(response.length());
+        counted.end();
+        answer(response);
+    }
+
+    private void answer(Bytes response) {
+        call.answer(response);
+        mounted.metrics().sent(response.length());
+        ended(null, response.length());
+    }
+
+    @Override
+    public void send(LongMessage message) {
+        var response = charge(message, this);
+        if (response == null) {
+            return;
+        }
+        var answers = methods.longAnswers();
+        long length = response.length();
+        if (length > LongAnswers.WHOLE_BYTES_MAX || !answers.reserve(length)) {
+            answers.stream(response, this);
+            return;
+        }
+        Runnable free = () -> answers.free(length);
+        whenSent = free;
+        onCancel(free);
+        Bytes whole;
+        try {
+            whole = response.gather();
+        } catch (RuntimeException e) {
+            fail(RpcException.of(e));
+            return;
+        }
+        answer(whole);
+    }
+
+    @Override
+    public void onComplete() {
+        var free = whenSent;
+        if (free != null) {
+            free.run();
+        }
+    }
+
+    @Override
+    public void onReady() {
+        var waiting = paced;
+        if (waiting != null) {
+            waiting.wake();
+        }
+    }
+
+    @Override
+    public void stream(LongMessage response) {
+        if (call.isInProcess()) {
+            // A client in the same process receives the message as one object.
+            answer(response.gather());
+            return;
+        }
+        var out = methods.longAnswers().output(call::part, call::isReady, this);
+        paced = out;
+        call.readyBytes(READY_BYTES);
+        int length = Math.toIntExact(response.length());
+        RpcException error = null;
+        try {
+            call.begin(length);
+            for (var parts = response.parts(); parts.hasNext(); ) {
+                parts.next().writeTo(out);
+            }
+            out.flush();
+            call.end(StatusCode.OK, "");
+            mounted.metrics().sent(length);
+        } catch (IOException | RuntimeException e) {
+            error = RpcException.of(e);
+            logDefect(error);
+            call.end(error.code(), error.text());
+        }
+        ended(error, length);
+    }
+
+    @Override
+    public void fail(RpcException error) {
+        logDefect(error);
+        counted.end();
+        call.end(error.code(), error.text());
+        // go-grpc-middleware counts an error as a message
+        mounted.metrics().sent(0);
+        ended(error, 0);
+    }
+
+    private void ended(@Nullable RpcException error, int responseBytes) {
+        long nanos = handled(error == null ? StatusCode.OK : error.code());
+        release();
+        interceptor.answered(mounted, this, nanos, request == null ? Bytes.EMPTY : request, responseBytes);
+    }
+}

@@ -1,0 +1,450 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.http2;
+
+import io.netty.channel.Channel;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Gzip;
+import org.kvorum.http.call.Request;
+import org.kvorum.http.call.WebExchange;
+
+/**
+ * A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the
+ * event loop of the connection.
+ */
+final class Http2Stream implements Exchange, WebExchange {
+    private static final AtomicIntegerFieldUpdater<Http2Stream> UNSENT =
+            AtomicIntegerFieldUpdater.newUpdater(Http2Stream.class, "unsent");
+
+    /**
+     * Larger answers are not compressed, because that would block the thread, which serves other clients too, for
+     * milliseconds.
+     */
+    private static final int COMPRESSED_BYTES_MAX = 64 * 1024;
+
+    private static final int READY_BYTES = 32 * 1024;
+
+    final int id;
+    final RequestHead head;
+    private final Http2Connection connection;
+
+    private @Nullable CallEvents events;
+
+    /** Whether this is a call of gRPC, and not another request. */
+    private final boolean isCall;
+
+    private final MessageReader messages;
+    private int requested;
+    private boolean delivering;
+    /** Received data that waits for {@link #request}. */
+    private @Nullable FrameInput held;
+
+    private boolean clientDone;
+    private boolean clientDoneReported;
+    private int receivable = Http2Connection.STREAM_WINDOW_BYTES;
+    private int consumed;
+
+    /** How much memory the call uses, without its output. */
+    private long used;
+
+    /**
+     * The memory of the last message when it is decoded. Its receiver may keep it until the next one, or until the call
+     * ends.
+     */
+    private long messageBytes;
+
+    private @Nullable Output first;
+    private @Nullable Output last;
+    private int pending;
+    /** How much of a message has to follow what is written. */
+    private long messageLeft;
+
+    private boolean ending;
+    private boolean over;
+
+    /** How much data the client accepts on this stream, beyond the initial window of all streams. May be negative. */
+    long credit;
+
+    /** The length of the body so far. */
+    long contentBytes;
+
+    boolean headersSent;
+
+    /** The head of a response that is not for gRPC. */
+    private @Nullable WebHead webHead;
+
+    /** Whether the stream is in a queue of the connection: ready, waiting or stalled. */
+    boolean queued;
+
+    /** When the client stops waiting, 0 for never. */
+    long deadlineNanos;
+
+    /** Whether the deadline has passed in the middle of a message. */
+    boolean overdue;
+
+    /** The bytes that were submitted but not written to the connection. */
+    private volatile int unsent;
+
+    private volatile int readyBytes = READY_BYTES;
+
+    Http2Stream(Http2Connection connection, int id, RequestHead head, boolean isCall, int messageBytesMax) {
+        this.connection = connection;
+        this.id = id;
+        this.head = head;
+        this.isCall = isCall;
+        this.requested = isCall ? 0 : Integer.MAX_VALUE;
+        this.messages = new MessageReader(messageBytesMax, head.gzip(), this);
+        this.used = bytes(head);
+    }
+
+    /** Returns how much memory a call needs at its beginning. */
+    static int bytes(RequestHead head) {
+        return ConnectionMemory.CALL_BYTES + head.bytes();
+    }
+
+    @Override
+    public String method() {
+        return head.method();
+    }
+
+    @Override
+    public @Nullable String header(String name) {
+        return head.header(name);
+    }
+
+    @Override
+    public boolean isInProcess() {
+        return false;
+    }
+
+    @Override
+    public @Nullable SocketAddress remoteAddress() {
+        return connection.channel().remoteAddress();
+    }
+
+    @Override
+    public @Nullable String certificateUser() {
+        return connection.certificateUser();
+    }
+
+    @Override
+    public void request(int count) {
+        if (connection.isReading()) {
+            requested += count;
+            deliver();
+        } else {
+            connection.execute(() -> {
+                requested += count;
+                deliver();
+            });
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return unsent < readyBytes;
+    }
+
+    @Override
+    public void readyBytes(int limit) {
+        readyBytes = limit;
+    }
+
+    @Override
+    public void send(Bytes message) {
+        submit(Output.message(this, message));
+    }
+
+    @Override
+    public void answer(Bytes message) {
+        boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
+        submit(Output.answer(this, gzip ? Gzip.compress(message) : message, gzip));
+    }
+
+    @Override
+    public void begin(int length) {
+        submit(Output.begin(this, length));
+    }
+
+    @Override
+    public void part(Bytes content) {
+        submit(Output.part(this, content));
+    }
+
+    @Override
+    public void end(StatusCode code, String text) {
+        submit(Output.end(this, code, text));
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return head.headers();
+    }
+
+    @Override
+    public Channel connection() {
+        return connection.channel();
+    }
+
+    @Override
+    public void respond(int status, Map<String, String> headers) {
+        webHead = new WebHead(status, headers);
+    }
+
+    @Override
+    public void end() {
+        end(StatusCode.OK, "");
+    }
+
+    @Override
+    public void abort() {
+        connection.abort(this);
+    }
+
+    /** Returns the head of a response that is not for gRPC, {@code null} for a call of gRPC. */
+    @Nullable
+    WebHead webHead() {
+        return webHead;
+    }
+
+    private void submit(Output output) {
+        UNSENT.addAndGet(this, output.remaining());
+        connection.writer.submit(output);
+    }
+
+    /** Sets the receiver of the events. */
+    void opened(CallEvents receiver) {
+        events = receiver;
+    }
+
+    /**
+     * Takes the next {@code length} bytes of a frame. Returns {@code false} if the client has sent more than it may.
+     *
+     * @param frameBytes the size of the frame with its padding
+     */
+    boolean data(FrameInput in, int length, int frameBytes) {
+        receivable -= frameBytes;
+        if (receivable < 0) {
+            return false;
+        }
+        consumed += frameBytes - length;
+        if (held != null) {
+            held.add(in, length);
+        } else {
+            int end = in.position() + length;
+            read(in, end);
+            if (in.position() < end && !over) {
+                int left = end - in.position();
+                held = new FrameInput(left);
+                held.add(in, left);
+            }
+        }
+        if (!use(receivedBytes())) {
+            held = null;
+            messages.refuse();
+            if (events != null) {
+                events.onMessage(noMemory());
+            }
+        }
+        return true;
+    }
+
+    /** Counts a message of this size instead of the last one. Returns {@code false} if there is not enough memory. */
+    boolean reserve(long bytes) {
+        messageBytes = bytes;
+        if (use(receivedBytes())) {
+            return true;
+        }
+        messageBytes = 0;
+        return false;
+    }
+
+    /** Returns the message if there is memory to decode it, otherwise a refusal. */
+    private Request admit(Request received, CallEvents receiver) {
+        if (received.refusal() != null || reserve(receiver.decodedBytes(received.message()))) {
+            return received;
+        }
+        messages.refuse();
+        return noMemory();
+    }
+
+    Request noMemory() {
+        return Request.refused(memory().refusal());
+    }
+
+    @Override
+    public ConnectionMemory.Account memory() {
+        return connection.memory();
+    }
+
+    private long receivedBytes() {
+        return messageBytes
+                + messages.bytes()
+                + (held == null ? 0 : held.remaining())
+                + (events == null ? 0 : events.heldBytes());
+    }
+
+    /** Changes the memory for the received data. Returns {@code false} if there is not enough. */
+    private boolean use(long received) {
+        long now = over ? 0 : bytes(head) + received;
+        if (!connection.memory().use(now - used)) {
+            return false;
+        }
+        used = now;
+        return true;
+    }
+
+    /** Notes that the client sends nothing more. */
+    void clientDone() {
+        clientDone = true;
+        deliver();
+        var unused = use(receivedBytes());
+    }
+
+    boolean isClientDone() {
+        return clientDone;
+    }
+
+    /** Delivers what has been held back, as far as it was requested. */
+    private void deliver() {
+        if (delivering || over) {
+            return;
+        }
+        if (held != null) {
+            read(held, held.end());
+            if (held != null && held.remaining() == 0) {
+                held = null;
+            }
+            var unused = use(receivedBytes());
+        }
+        if (clientDone && held == null && !clientDoneReported && events != null && !over) {
+            clientDoneReported = true;
+            events.onHalfClose();
+        }
+    }
+
+    private void read(FrameInput in, int end) {
+        int start = in.position();
+        delivering = true;
+        while (requested > 0 && events != null && !over) {
+            var message = isCall ? messages.next(in, end) : content(in, end);
+            if (message == null) {
+                break;
+            }
+            requested--;
+            events.onMessage(isCall ? admit(message, events) : message);
+        }
+        delivering = false;
+        consumed += in.position() - start;
+        if (consumed >= Http2Connection.STREAM_WINDOW_BYTES / 2 && !clientDone && !over) {
+            Frames.windowUpdate(connection.writer.out, id, consumed);
+            receivable += consumed;
+            consumed = 0;
+        }
+    }
+
+    private static @Nullable Request content(FrameInput in, int end) {
+        var bytes = new byte[end - in.position()];
+        in.read(bytes, 0, bytes.length);
+        return bytes.length == 0 ? null : Request.of(Bytes.wrap(bytes));
+    }
+
+    /** Adds an output. Returns {@code false} if the call has ended already. */
+    boolean add(Output output) {
+        if (over || ending) {
+            return false;
+        }
+        ending = output.ends();
+        pending += output.remaining();
+        connection.writer.unread(output.remaining());
+        if (last == null) {
+            first = output;
+        } else {
+            last.next = output;
+        }
+        last = output;
+        return true;
+    }
+
+    /** Returns the output to continue with, {@code null} if there is none. */
+    @Nullable
+    Output next() {
+        while (first != null && first.remaining() == 0 && !first.ends()) {
+            removeFirst();
+        }
+        return first;
+    }
+
+    private void removeFirst() {
+        first = first == null ? null : first.next;
+        if (first == null) {
+            last = null;
+        }
+    }
+
+    /** Returns the number of bytes that wait to be written. */
+    int pending() {
+        return pending;
+    }
+
+    /** Returns whether the client has received only the beginning of a message. */
+    boolean isInMessage() {
+        return messageLeft > 0;
+    }
+
+    /** Writes the next {@code length} bytes; there must be as many. */
+    void write(FrameOutput out, int length) {
+        int left = length;
+        for (var output = next(); left > 0 && output != null; output = next()) {
+            messageLeft += output.messageBytes();
+            int written = output.write(out, left);
+            messageLeft -= written;
+            left -= written;
+        }
+        pending -= length;
+        connection.writer.unread(-length);
+        credit -= length;
+        int before = UNSENT.getAndAdd(this, -length);
+        if (before >= readyBytes && before - length < readyBytes && events != null) {
+            events.onReady();
+        }
+    }
+
+    /** Ends the call, after all output was written. */
+    void complete() {
+        close();
+        if (events != null) {
+            events.onComplete();
+        }
+    }
+
+    /** Ends the call early. */
+    void cancel() {
+        if (!over) {
+            close();
+            if (events != null) {
+                events.onCancel();
+            }
+        }
+    }
+
+    private void close() {
+        over = true;
+        var unused = use(0);
+        connection.writer.unread(-pending);
+        pending = 0;
+        held = null;
+        first = null;
+        last = null;
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.http2;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameOutput;
+
+/** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
+final class Output {
+    private static final int NONE = -1;
+    private static final int PREFIX_BYTES = 5;
+
+    final Http2Stream stream;
+    private final Bytes content;
+    private final int prefixBytes;
+    private final int messageLength;
+    private final boolean gzip;
+    private final @Nullable StatusCode code;
+    private final String text;
+    private int written;
+
+    /** The next output of the same call. */
+    @Nullable
+    Output next;
+
+    private Output(
+            Http2Stream stream,
+            Bytes content,
+            int messageLength,
+            boolean gzip,
+            @Nullable StatusCode code,
+            String text) {
+        this.stream = stream;
+        this.content = content;
+        this.prefixBytes = messageLength == NONE ? 0 : PREFIX_BYTES;
+        this.messageLength = messageLength;
+        this.gzip = gzip;
+        this.code = code;
+        this.text = text;
+    }
+
+    static Output message(Http2Stream stream, Bytes message) {
+        return new Output(stream, message, message.length(), false, null, "");
+    }
+
+    /** Returns the only message of a successful call, together with its end. */
+    static Output answer(Http2Stream stream, Bytes message, boolean gzip) {
+        return new Output(stream, message, message.length(), gzip, StatusCode.OK, "");
+    }
+
+    static Output begin(Http2Stream stream, int messageLength) {
+        return new Output(stream, Bytes.EMPTY, messageLength, false, null, "");
+    }
+
+    static Output part(Http2Stream stream, Bytes content) {
+        return new Output(stream, content, NONE, false, null, "");
+    }
+
+    static Output end(Http2Stream stream, StatusCode code, String text) {
+        return new Output(stream, Bytes.EMPTY, NONE, false, code, text);
+    }
+
+    /** Returns how many bytes of content are not written yet. */
+    int remaining() {
+        return prefixBytes + content.length() - written;
+    }
+
+    /** Returns the length of the message that begins with the next byte, 0 if none does. */
+    int messageBytes() {
+        return written == 0 && prefixBytes > 0 ? prefixBytes + messageLength : 0;
+    }
+
+    boolean gzip() {
+        return gzip;
+    }
+
+    /** Returns whether the call ends after the content. */
+    boolean ends() {
+        return code != null;
+    }
+
+    StatusCode code() {
+        return Objects.requireNonNull(code);
+    }
+
+    String text() {
+        return text;
+    }
+
+    /** Writes at most {@code max} bytes of the content. Returns how many. */
+    int write(FrameOutput out, int max) {
+        int start = written;
+        int end = start + Math.min(remaining(), max);
+        if (start == 0 && prefixBytes > 0 && end >= prefixBytes) {
+            out.u8(gzip ? 1 : 0);
+            out.i32(messageLength);
+            written = prefixBytes;
+        }
+        while (written < Math.min(end, prefixBytes)) {
+            out.u8(written == 0 ? (gzip ? 1 : 0) : messageLength >>> (8 * (PREFIX_BYTES - 1 - written)));
+            written++;
+        }
+        if (written < end) {
+            out.bytes(content.backingArray(), content.backingOffset() + written - prefixBytes, end - written);
+            written = end;
+        }
+        return end - start;
+    }
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.web;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.sockets.BadRequest;
+import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.RequestDecoder;
+
+/** Serves the requests of one connection, one after the other. Runs on the connection's event loop. */
+final class HttpConnection extends ChannelInboundHandlerAdapter {
+    private static final int HELD_MAX = 64;
+
+    private final HttpRouter router;
+    private final ConnectionMemory.Account memory;
+    private final Queue<Object> held = new ArrayDeque<>();
+    private @Nullable HttpBody body;
+    private boolean bodyComplete;
+    private boolean answeredEarly;
+
+    /** Whether the connection ends with the current answer. */
+    private boolean ending;
+
+    /** How much memory the received parts of the current request use. */
+    private int used;
+
+    private int headBytes;
+
+    /** Whether a part of the answer to the current request is written. */
+    private volatile boolean answering;
+
+    /** Whether the current request is the last one, so that later ones must have no effect. */
+    private boolean last;
+
+    private boolean takingHeld;
+
+    HttpConnection(HttpRouter router, ConnectionMemory.Account memory) {
+        this.router = router;
+        this.memory = memory;
+    }
+
+    /** Returns a handler that takes the place of this one, with another router. */
+    HttpConnection successor(HttpRouter next) {
+        last = true;
+        bodyComplete = true;
+        headBytes = 0;
+        var unused = use(0);
+        return new HttpConnection(next, memory);
+    }
+
+    /** Counts memory of the decoder. Returns {@code false} if there is not enough. */
+    boolean reserve(int change) {
+        return memory.use(change);
+    }
+
+    /** Returns the reason for a client if there is not enough memory. */
+    String refusal() {
+        return memory.refusal().text();
+    }
+
+    /** Counts the head and so many bytes of the body. Returns {@code false} if there is not enough memory. */
+    private boolean use(int bodyBytes) {
+        int bytes = headBytes + bodyBytes;
+        if (!memory.use(bytes - used)) {
+            return false;
+        }
+        used = bytes;
+        return true;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (!ctx.channel().isOpen() || (last && bodyComplete)) {
+            ReferenceCountUtil.release(message);
+        } else if (body == null || !bodyComplete) {
+            take(ctx, message);
+        } else if (memory.use(RequestDecoder.bytes(message))) {
+            // The next request has arrived while this one is being answered. A part must not keep the whole buffer of
+            // its read.
+            held.add(message instanceof HttpContent part ? copied(part) : message);
+            regulate(ctx);
+        } else {
+            ReferenceCountUtil.release(message);
+            close(ctx);
+        }
+    }
+
+    private static HttpContent copied(HttpContent part) {
+        var copy = part.replace(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(part.content())));
+        part.release();
+        return copy;
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (body != null && ctx.channel().isWritable()) {
+            body.ready();
+        }
+        regulate(ctx);
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            ending = true;
+            closeUnlessAnswering(ctx);
+        } else if (event == WebDispatcher.STOP) {
+            ending = true;
+            if (body == null || body.isStream()) {
+                close(ctx);
+            }
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    private void closeUnlessAnswering(ChannelHandlerContext ctx) {
+        if (body == null || !bodyComplete || !body.survivesHalfClose()) {
+            close(ctx);
+        }
+    }
+
+    /**
+     * Stops reading while too many requests, or too large answers, wait. Otherwise, a client that sends without reading
+     * would fill the memory.
+     */
+    private void regulate(ChannelHandlerContext ctx) {
+        var channel = ctx.channel();
+        channel.config().setAutoRead(held.size() < HELD_MAX && channel.isWritable());
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        held.forEach(ReferenceCountUtil::release);
+        held.clear();
+        memory.close();
+        var open = body;
+        body = null;
+        if (open != null) {
+            open.disconnected();
+        }
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        // The connection is broken or contains invalid data: no answer is possible.
+        Defects.log("a connection of a client is closed after an error", cause);
+        close(ctx);
+    }
+
+    private static void close(ChannelHandlerContext ctx) {
+        var unused = ctx.close();
+    }
+
+    /** Answers a malformed request and closes the connection, because the start of the next request is unknown. */
+    private void refuse(ChannelHandlerContext ctx, FullHttpResponse answer) {
+        last = true;
+        bodyComplete = true;
+        var unused = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        var open = body;
+        body = null;
+        if (open != null) {
+            open.disconnected();
+        }
+    }
+
+    private void begin(ChannelHandlerContext ctx, HttpRequest request) {
+        headBytes = RequestDecoder.bytes(request);
+        if (!use(0)) {
+            refuse(ctx, new BadRequest(503, refusal()).answer());
+            return;
+        }
+        HttpExchange exchange;
+        try {
+            exchange = new HttpExchange(
+                    ctx.channel(), request, new Http1Output(ctx, () -> answering = true, () -> answered(ctx)));
+        } catch (IllegalArgumentException e) {
+            refuse(ctx, new BadRequest(400, "").answer());
+            return;
+        }
+        bodyComplete = false;
+        last = !HttpUtil.isKeepAlive(request);
+        if (HttpUtil.is100ContinueExpected(request)) {
+            var unused =
+                    ctx.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+        body = router.open(exchange);
+    }
+
+    private void take(ChannelHandlerContext ctx, Object message) {
+        try {
+            if (message instanceof BadRequest bad) {
+                // A client of HTTP/2 with a wrong preface would take the text of an answer for a frame.
+                if (answering || (bad.isOtherProtocol() && ctx.pipeline().get(SslHandler.class) == null)) {
+                    close(ctx);
+                } else {
+                    refuse(ctx, bad.answer());
+                }
+            } else if (message instanceof HttpRequest request) {
+                begin(ctx, request);
+            } else if (message instanceof HttpContent content && body != null) {
+                var buffer = content.content();
+                if (buffer.isReadable()) {
+                    var bytes = new byte[buffer.readableBytes()];
+                    buffer.readBytes(bytes);
+                    body.part(Bytes.wrap(bytes));
+                    if (!use(body.bytes())) {
+                        body.refuse(memory.refusal());
+                    }
+                }
+                if (content instanceof LastHttpContent) {
+                    bodyComplete = true;
+                    var unused = use(0);
+                    body.end();
+                    if (answeredEarly) {
+                        answered(ctx);
+                    }
+                }
+            }
+        } finally {
+            ReferenceCountUtil.release(message);
+        }
+    }
+
+    private void answered(ChannelHandlerContext ctx) {
+        if (!bodyComplete) {
+            // The request was answered before its body was complete. Skip the rest of the body.
+            answeredEarly = true;
+            return;
+        }
+        answeredEarly = false;
+        answering = false;
+        body = null;
+        headBytes = 0;
+        var unused = use(0);
+        if (takingHeld) {
+            // A held request was answered at once. The loop below takes the next one, so that the stack does not grow.
+            return;
+        }
+        takingHeld = true;
+        while (!held.isEmpty() && (body == null || !bodyComplete) && !(last && bodyComplete)) {
+            var next = held.remove();
+            unused = memory.use(-RequestDecoder.bytes(next));
+            take(ctx, next);
+        }
+        takingHeld = false;
+        if (ending) {
+            closeUnlessAnswering(ctx);
+        }
+        regulate(ctx);
+    }
+}

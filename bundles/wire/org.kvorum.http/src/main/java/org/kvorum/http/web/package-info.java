@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Requests that are not for gRPC, with the same routers over HTTP/1.1, HTTP/2 and WebSockets. Routers run on the event
+ * loop of the connection and must not block; any thread may answer.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.http.web;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

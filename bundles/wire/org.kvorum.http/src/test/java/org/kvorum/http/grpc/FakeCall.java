@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import java.net.SocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Access;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.RpcService;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.ServerErrors;
+
+/** The transport's side of a call. Records the requests to it, and has configurable answers. */
+final class FakeCall implements Exchange {
+    final List<RpcException> ends = new ArrayList<>();
+    int requested;
+    boolean ready = true;
+    boolean inProcess;
+    private String method = "";
+
+    /** Starts a call of the method. */
+    CallEvents begin(String service, RpcMethod called) {
+        var mounts = new Mounts(Metrics.none(), "");
+        mounts.mount(new One(service, called));
+        method = service + "/" + called.name();
+        return new GrpcMethods(mounts, new Interceptor() {}, new LongAnswers(1 << 20, new ServerErrors("")), System::nanoTime).open(this);
+    }
+
+    /** Returns the context of a call that is never canceled. */
+    RpcContext context() {
+        return (RpcContext) begin("x.Test", new RpcMethod.Unary("Idle", Access.EVERYBODY, (context, request, reply) -> {}));
+    }
+
+    @Override
+    public String method() {
+        return method;
+    }
+
+    @Override
+    public @Nullable String header(String name) {
+        return null;
+    }
+
+    @Override
+    public boolean isInProcess() {
+        return inProcess;
+    }
+
+    @Override
+    public @Nullable SocketAddress remoteAddress() {
+        return null;
+    }
+
+    @Override
+    public @Nullable String certificateUser() {
+        return null;
+    }
+
+    @Override
+    public void request(int messages) {
+        requested += messages;
+    }
+
+    @Override
+    public boolean isReady() {
+        return ready;
+    }
+
+    @Override
+    public void readyBytes(int limit) {}
+
+    @Override
+    public void send(Bytes message) {}
+
+    @Override
+    public void answer(Bytes message) {}
+
+    @Override
+    public void begin(int length) {}
+
+    @Override
+    public void part(Bytes content) {}
+
+    @Override
+    public void end(StatusCode code, String text) {
+        ends.add(new RpcException(code, text));
+    }
+
+    private record One(String name, RpcMethod method) implements RpcService {
+        @Override
+        public List<RpcMethod> methods() {
+            return List.of(method);
+        }
+    }
+}

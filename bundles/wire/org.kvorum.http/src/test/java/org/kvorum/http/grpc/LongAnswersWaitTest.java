@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.ServerErrors;
+
+/** Long messages that wait for others, whose clients read nothing. */
+final class LongAnswersWaitTest {
+    private final LongAnswers answers = new LongAnswers(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
+    private volatile boolean reads;
+
+    @AfterEach
+    void close() {
+        answers.close();
+    }
+
+    @Test
+    void aMessageThatWaitsTooLongForAThreadIsRefused() throws Exception {
+        var first = send("a");
+        var last = first;
+        for (int i = 0; i < 100; i++) {
+            last = send("a");
+        }
+        assertThat(last.refused.get()).hasMessageContaining("too many large answers");
+        last.released.await();
+
+        reads = true;
+        send("b").released.await();
+        first.released.await();
+        assertThat(first.refused).isNotDone();
+    }
+
+    @Test
+    void othersAreNotDelayed() throws Exception {
+        for (int i = 0; i < 100; i++) {
+            send("a");
+        }
+        var other = send("b");
+
+        other.started.await();
+        assertThat(other.refused).isNotDone();
+    }
+
+    private Call send(String owner) {
+        var call = new Call(owner);
+        answers.stream(call, call);
+        return call;
+    }
+
+    /** A call whose client reads nothing at first. */
+    private final class Call implements LongMessage, LongAnswers.Sink {
+        private final String owner;
+        private final CountDownLatch started = new CountDownLatch(1);
+        private final CountDownLatch released = new CountDownLatch(1);
+        private final CompletableFuture<RpcException> refused = new CompletableFuture<>();
+
+        Call(String owner) {
+            this.owner = owner;
+        }
+
+        @Override
+        public String owner() {
+            return owner;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public void stream(LongMessage message) {
+            started.countDown();
+            try {
+                answers.output(piece -> {}, () -> reads, new FakeCall().context()).write(new byte[64 * 1024]);
+            } catch (IOException stopped) {
+                // the test has ended
+            }
+        }
+
+        @Override
+        public void fail(RpcException error) {
+            refused.complete(error);
+        }
+
+        @Override
+        public long length() {
+            return 2 << 20;
+        }
+
+        @Override
+        public long partBytesMax() {
+            return 1;
+        }
+
+        @Override
+        public Iterator<Bytes> parts() {
+            return List.<Bytes>of().iterator();
+        }
+
+        @Override
+        public void release() {
+            released.countDown();
+        }
+    }
+}

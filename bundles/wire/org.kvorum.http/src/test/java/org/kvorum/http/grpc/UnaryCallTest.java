@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.PutRequest;
+import org.kvorum.http.call.Request;
+
+final class UnaryCallTest {
+    private final FakeCall call = new FakeCall();
+    private final List<Bytes> handled = new ArrayList<>();
+
+    @Test
+    void refusesTwoRequestsInAUnaryCall() {
+        var events = call.begin("etcdserverpb.KV", put());
+
+        events.onMessage(Request.of(Bytes.utf8("a")));
+        events.onMessage(Request.of(Bytes.utf8("b")));
+        events.onHalfClose();
+
+        assertThat(handled).isEmpty();
+        assertThat(call.ends).extracting(RpcException::text).containsExactly("grpc: more than one request came");
+    }
+
+    @Test
+    void answersWithTheExceptionOfAHandler() {
+        var events = call.begin("etcdserverpb.KV", put());
+
+        events.onMessage(Request.of(Bytes.of((byte) 0x0a, (byte) 0x7f)));
+        events.onHalfClose();
+
+        assertThat(call.ends).extracting(RpcException::code).containsExactly(StatusCode.INTERNAL);
+    }
+
+    /** Clients of Unix domain sockets have no address either. */
+    @Test
+    void onlyClientsInTheSameProcessMayDoEverything() {
+        var kinds = new ArrayList<Caller.Kind>();
+        var whoAmI = new RpcMethod.Unary(
+                "Who",
+                Access.EVERYBODY,
+                (context, request, reply) -> kinds.add(context.caller().kind()));
+        for (boolean inProcess : new boolean[] {false, true}) {
+            var asked = new FakeCall();
+            asked.inProcess = inProcess;
+            var events = asked.begin("x.Test", whoAmI);
+            events.onMessage(Request.of(Bytes.EMPTY));
+            events.onHalfClose();
+        }
+
+        assertThat(kinds).containsExactly(Caller.Kind.UNKNOWN, Caller.Kind.PROCESS);
+    }
+
+    private RpcMethod put() {
+        return new RpcMethod.Unary("Put", Access.EVERYBODY, (context, request, reply) -> {
+            handled.add(PutRequest.decode(request).key());
+            reply.send(Bytes.EMPTY);
+        });
+    }
+}
