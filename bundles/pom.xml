@@ -29,6 +29,7 @@
     <module>core/org.kvorum.command</module>
     <module>ports/org.kvorum.api</module>
     <module>wire/org.kvorum.http</module>
+    <module>wire/org.kvorum.client</module>
     <module>parts/org.kvorum.storage</module>
     <module>parts/org.kvorum.storage.xodus</module>
     <module>parts/org.kvorum.storage.mvstore</module>
@@ -43,7 +44,7 @@
     <module>parts/org.kvorum.watch</module>
     <module>parts/org.kvorum.lease</module>
     <module>edge/org.kvorum.lock</module>
-    <module>parts/org.kvorum.local</module>
+    <module>member/org.kvorum.local</module>
     <module>member/org.kvorum.cluster</module>
     <module>parts/org.kvorum.discovery.fixed</module>
     <module>parts/org.kvorum.discovery.dns</module>

@@ -21,9 +21,11 @@
   </properties>
 
   <dependencies>
+    <!-- Only the handlers for servers and peers need it; their users bring it. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- The classes that the bundle needs are copied into it. -->
     <dependency>

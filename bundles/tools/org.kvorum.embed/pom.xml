@@ -28,6 +28,10 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.config</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.local</artifactId>
+    </dependency>
     <!-- in OSGi, the framework provides it; otherwise the application adds it, together with a provider -->
     <dependency>
       <groupId>org.slf4j</groupId>

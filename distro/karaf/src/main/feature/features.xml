@@ -12,6 +12,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.auth/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth.jwt/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.bytes/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.cluster/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.command/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.config/${project.version}</bundle>

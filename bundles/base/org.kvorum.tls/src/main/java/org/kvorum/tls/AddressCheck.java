@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -32,7 +31,7 @@ public final class AddressCheck implements CertificateCheck {
     public void check(X509Certificate certificate, String address) throws CertificateException {
         var names = Certificate.of(certificate).names();
         boolean nameless = names.addresses().isEmpty() && names.hosts().isEmpty();
-        var remote = NetUtil.createInetAddressFromIpAddressString(address);
+        var remote = IpAddresses.parse(address);
         if (nameless || (remote != null && (names.include(address) || isOneOf(names.hosts(), remote)))) {
             return;
         }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -76,9 +74,9 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
 
     /** Returns whether one of the names stands for a host name or an IP address. */
     boolean include(String host) {
-        var address = NetUtil.createByteArrayFromIpAddressString(host);
+        var address = IpAddresses.parse(host);
         if (address != null) {
-            return addresses.stream().anyMatch(known -> text(known.array()).equals(text(address)));
+            return addressTexts().contains(IpAddresses.text(address.getAddress()));
         }
         var asked = lowerCase(host);
         var name = asked.endsWith(".") ? asked.substring(0, asked.length() - 1) : asked;
@@ -103,15 +101,6 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
 
     /** Returns the IP addresses as texts. */
     List<String> addressTexts() {
-        return addresses.stream().map(address -> text(address.array())).toList();
-    }
-
-    /** Formats an address. An IPv4 address within an IPv6 address gives the same text as it does alone. */
-    static String text(byte[] address) {
-        try {
-            return NetUtil.toAddressString(InetAddress.getByAddress(address));
-        } catch (UnknownHostException e) {
-            throw new AssertionError("an address has 4 or 16 bytes", e);
-        }
+        return addresses.stream().map(address -> IpAddresses.text(address.array())).toList();
     }
 }

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.osgi.annotation.versioning.ConsumerType;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -19,8 +18,6 @@ import org.slf4j.LoggerFactory;
  * call it.
  */
 public final class FileBacked<T> {
-    private static final Logger LOG = LoggerFactory.getLogger(FileBacked.class);
-
     /**
      * A file can change twice within the resolution of its time stamp. So a file that has just changed is read again
      * until its time stamp is this old.
@@ -74,9 +71,9 @@ public final class FileBacked<T> {
         contents = read;
         try {
             value = maker.make(read);
-            LOG.atInfo().addKeyValue("files", names).log("changed files are in use");
+            LoggerFactory.getLogger(FileBacked.class).atInfo().addKeyValue("files", names).log("changed files are in use");
         } catch (IOException | GeneralSecurityException e) {
-            LOG.atError()
+            LoggerFactory.getLogger(FileBacked.class).atError()
                     .addKeyValue("files", names)
                     .addKeyValue("error", e.getMessage())
                     .log("changed files are not valid, so the previous ones stay in use");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -70,7 +69,7 @@ final class NameConstraints {
     }
 
     private static boolean isAddress(String text) {
-        return NetUtil.createByteArrayFromIpAddressString(text) != null;
+        return IpAddresses.parse(text) != null;
     }
 
     private static String domain(String constraint) throws IOException {
@@ -104,7 +103,7 @@ final class NameConstraints {
         for (var buffer : names.addresses()) {
             var address = buffer.array();
             Predicate<byte[]> contains = network -> contains(network, address);
-            check(AlternativeNames.text(address), permitted.networks, contains, excluded.networks, contains);
+            check(IpAddresses.text(address), permitted.networks, contains, excluded.networks, contains);
         }
         for (var host : names.hosts()) {
             Der.require(AlternativeNames.isDomain(host), "\"" + host + "\" is not a domain");

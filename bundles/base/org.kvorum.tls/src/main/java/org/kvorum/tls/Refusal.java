@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.handler.ssl.OpenSslCertificateException;
-import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import java.lang.reflect.InvocationTargetException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
@@ -26,7 +24,7 @@ final class Refusal extends CertificateException {
          * The result of a verification ({@code X509_V_ERR}) for which BoringSSL sends this alert, or the most similar
          * one.
          */
-        private final int verdict;
+        final int verdict;
 
         Alert(int verdict) {
             this.verdict = verdict;
@@ -53,9 +51,6 @@ final class Refusal extends CertificateException {
      * {@code sun.security.ssl} is open, as it is in the distribution.
      */
     CertificateException announce(SSLEngine engine) {
-        if (engine instanceof ReferenceCountedOpenSslEngine) {
-            return new OpenSslCertificateException(getMessage(), this, alert.verdict);
-        }
         var type = engine.getClass();
         if (type.getModule().isOpen(type.getPackageName(), Refusal.class.getModule())) {
             try {

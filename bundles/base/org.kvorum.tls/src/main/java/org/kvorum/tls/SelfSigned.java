@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -139,7 +138,7 @@ public final class SelfSigned {
     }
 
     private static boolean isAddress(String host) {
-        return NetUtil.createByteArrayFromIpAddressString(host) != null;
+        return IpAddresses.parse(host) != null;
     }
 
     /** Writes a file that only the owner can read. It appears complete or not at all. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -29,7 +28,7 @@ final class SystemNames {
 
     static List<InetAddress> addressesOf(String host) {
         // The JDK would take an empty name and numbers such as 127.1 for addresses.
-        if (host.matches("[0-9.]*") && !NetUtil.isValidIpV4Address(host)) {
+        if (host.matches("[0-9.]*") && IpAddresses.parse(host) == null) {
             return List.of();
         }
         try {
@@ -59,7 +58,7 @@ final class SystemNames {
         try {
             return Files.readAllLines(HOSTS, StandardCharsets.ISO_8859_1).stream()
                     .map(line -> line.replaceFirst("#.*", "").strip().split("\\s+", -1))
-                    .filter(words -> address.equals(NetUtil.createInetAddressFromIpAddressString(words[0])))
+                    .filter(words -> address.equals(IpAddresses.parse(words[0])))
                     .flatMap(words -> Stream.of(words).skip(1))
                     .toList();
         } catch (IOException e) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
+import io.netty.handler.ssl.OpenSslCertificateException;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.io.IOException;
 import java.net.Socket;
@@ -121,7 +123,7 @@ sealed class Verification extends X509ExtendedTrustManager {
         try {
             verify(chain, purpose, Objects.requireNonNullElse(engine.getPeerHost(), ""));
         } catch (Refusal refusal) {
-            throw refusal.announce(engine);
+            throw announce(refusal, engine);
         }
         // A resumed session would skip these checks, although the time or the address may be another one. But a server
         // of TLS 1.2 has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
@@ -130,6 +132,11 @@ sealed class Verification extends X509ExtendedTrustManager {
                 && (engine.getUseClientMode() || !session.getProtocol().equals("TLSv1.2"))) {
             session.invalidate();
         }
+    }
+
+    /** Makes the engine send the alert of a refusal, and returns the exception to throw. */
+    CertificateException announce(Refusal refusal, SSLEngine engine) {
+        return refusal.announce(engine);
     }
 
     @Override
@@ -149,8 +156,9 @@ sealed class Verification extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
-        var host = ((SSLSocket) socket).getHandshakeSession().getPeerHost();
-        verify(chain, ChainSearch.SERVER, Objects.requireNonNullElse(host, ""));
+        var session = ((SSLSocket) socket).getHandshakeSession();
+        verify(chain, ChainSearch.SERVER, Objects.requireNonNullElse(session.getPeerHost(), ""));
+        session.invalidate();
     }
 
     @Override
@@ -168,6 +176,18 @@ sealed class Verification extends X509ExtendedTrustManager {
         return announced.clone();
     }
 
+    /** Accepts every server, on sockets. */
+    static final class None extends Verification {
+        None(FileContents contents, InstantSource clock) throws IOException, GeneralSecurityException {
+            super(TlsFiles.NONE, contents, CertificateCheck.NONE, clock);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) {
+            // The user has asked for no check.
+        }
+    }
+
     /**
      * Also verifies resumed sessions: those of TLS 1.2, and all of BoringSSL, which resumes them although they are
      * invalidated. That runs on the event loop. The checks of the client port do not block, and members do not resume
@@ -183,6 +203,13 @@ sealed class Verification extends X509ExtendedTrustManager {
                         .addKeyValue("file", options.files().authorities())
                         .log("the file of trusted authorities has no certificate in PEM format, so nobody is trusted");
             }
+        }
+
+        @Override
+        CertificateException announce(Refusal refusal, SSLEngine engine) {
+            return engine instanceof ReferenceCountedOpenSslEngine
+                    ? new OpenSslCertificateException(refusal.getMessage(), refusal, refusal.alert().verdict)
+                    : super.announce(refusal, engine);
         }
 
         @Override

@@ -11,7 +11,9 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.local.queue.Place;
+import org.kvorum.client.rpc.Messages;
+import org.kvorum.client.spi.Contender;
+import org.kvorum.client.spi.LockQueue;
 
 /** {@code v3electionpb.Election}: the oldest key below the name leads, and its value is what the leader proclaims. */
 public final class ElectionService implements RpcService {
@@ -50,41 +52,41 @@ public final class ElectionService implements RpcService {
         var request = NameLeaseValue.decode(message);
         return client.session(request.lease())
                 .thenCompose(lease -> client.queue().enter(request.name(), lease, request.value()))
-                .thenCompose(place -> proclaimAnew(place, request.value(), client))
-                .thenCompose(place -> win(place, client, end))
-                .thenApply(place -> {
-                    var leader = new LeaderKey(request.name(), place.key(), place.createRevision(), place.lease());
-                    return client.header(place.revision())
+                .thenCompose(contender -> proclaimAnew(contender, request.value(), client))
+                .thenCompose(contender -> win(contender, client, end))
+                .thenApply(contender -> {
+                    var leader = new LeaderKey(request.name(), contender.key(), contender.createRevision(), contender.lease());
+                    return client.header(contender.revision())
                             .message(2, leader::writeTo)
                             .toBytes();
                 });
     }
 
     /** Updates the value if the lease was in the queue already. */
-    private static CompletableFuture<Place> proclaimAnew(Place place, Bytes value, LocalClient client) {
-        if (place.value().equals(value)) {
-            return CompletableFuture.completedFuture(place);
+    private static CompletableFuture<Contender> proclaimAnew(Contender contender, Bytes value, LocalClient client) {
+        if (contender.value().equals(value)) {
+            return CompletableFuture.completedFuture(contender);
         }
-        return write(client, place.key(), place.createRevision(), value, place.lease())
-                .thenApply(revision -> place)
-                .exceptionallyCompose(failure -> leave(place, client, failure));
+        return write(client, contender.key(), contender.createRevision(), value, contender.lease())
+                .thenApply(revision -> contender)
+                .exceptionallyCompose(failure -> leave(contender, client, failure));
     }
 
-    private static CompletableFuture<Place> win(Place place, LocalClient client, CallEnd end) {
-        var turn = client.queue().awaitTurn(place);
+    private static CompletableFuture<Contender> win(Contender contender, LocalClient client, CallEnd end) {
+        var turn = client.queue().awaitTurn(contender);
         end.cancels(turn);
         return turn.thenApply(come -> {
                     if (end.isCancelled()) {
                         throw RpcFailures.canceled();
                     }
-                    return place;
+                    return contender;
                 })
                 .exceptionallyCompose(failure ->
-                        end.isCancelled() ? leave(place, client, failure) : CompletableFuture.failedFuture(failure));
+                        end.isCancelled() ? leave(contender, client, failure) : CompletableFuture.failedFuture(failure));
     }
 
-    private static CompletableFuture<Place> leave(Place place, LocalClient client, Throwable failure) {
-        return client.queue().leave(place.key(), place.createRevision()).handle((left, ignored) -> {
+    private static CompletableFuture<Contender> leave(Contender contender, LocalClient client, Throwable failure) {
+        return client.queue().leave(contender.key(), contender.createRevision()).handle((left, ignored) -> {
             throw RpcFailures.of(failure);
         });
     }
@@ -109,12 +111,12 @@ public final class ElectionService implements RpcService {
 
     private static CompletableFuture<Bytes> leader(Bytes message, LocalClient client) {
         var name = NameLeaseValue.decode(message).name();
-        return client.queue().first(name).thenApply(found -> {
-            if (found.kvs().isEmpty()) {
+        return client.keyValue().get(LockQueue.first(name)).thenApply(found -> {
+            if (found.entries().isEmpty()) {
                 throw RpcFailures.unknown("election: no leader");
             }
             return client.header(found.revision())
-                    .bytesPresent(2, found.kvs().get(0))
+                    .bytesPresent(2, Messages.encode(found.entries().get(0)))
                     .toBytes();
         });
     }

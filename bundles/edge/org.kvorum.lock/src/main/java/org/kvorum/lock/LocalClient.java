@@ -5,21 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.WriteResult;
-import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.client.KeyValue;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.RequestException;
-import org.kvorum.api.watch.WatchCreate;
-import org.kvorum.api.watch.WatchSink;
-import org.kvorum.api.watch.WatchStream;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
-import org.kvorum.command.Command;
-import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
+import org.kvorum.client.rpc.WatchSource;
+import org.kvorum.client.spi.LockQueue;
 import org.kvorum.command.LeaseGrantRequest;
-import org.kvorum.local.queue.LockQueue;
+import org.kvorum.local.HubSource;
+import org.kvorum.local.LocalKeyValue;
 
 /** The requests of one call to the member. Thread-safe; refused requests fail the future. */
 final class LocalClient {
@@ -28,6 +21,8 @@ final class LocalClient {
     private final Member member;
     private final RandomGenerator random;
     private final Supplier<Caller> caller;
+    private final KeyValue keyValue;
+    private final WatchSource watches;
     private final LockQueue queue;
 
     /**
@@ -39,7 +34,9 @@ final class LocalClient {
         this.member = member;
         this.random = random;
         this.caller = caller;
-        this.queue = new LockQueue(member, caller);
+        this.keyValue = new LocalKeyValue(member, caller);
+        this.watches = new HubSource(member, caller);
+        this.queue = new LockQueue(keyValue, watches, Runnable::run);
     }
 
     /** Completes with the given lease. For 0, creates a new lease, which the client must renew. */
@@ -48,41 +45,20 @@ final class LocalClient {
             return CompletableFuture.completedFuture(lease);
         }
         long id = Math.max(1, random.nextLong() & Long.MAX_VALUE);
-        return propose(new LeaseGrantRequest(SESSION_TTL_SECONDS, id)).thenApply(granted -> id);
+        return member.propose(new LeaseGrantRequest(SESSION_TTL_SECONDS, id), caller.get()).thenApply(granted -> id);
     }
 
-    /** Deletes the key; completes with the revision, also if there was no such key. */
-    CompletableFuture<Long> delete(Bytes key) {
-        if (key.isEmpty()) {
-            return CompletableFuture.failedFuture(new RequestException(ErrorCode.EMPTY_KEY));
-        }
-        return propose(new DeleteRangeRequest(key, Bytes.EMPTY, false)).thenApply(applied -> {
-            var done = (ApplyResult.Kv) applied;
-            if (done.result() instanceof WriteResult.Refused refused) {
-                throw new RequestException(refused.error());
-            }
-            return done.revision();
-        });
+    KeyValue keyValue() {
+        return keyValue;
     }
 
-    /** Returns the places of all locks and elections. */
+    WatchSource watches() {
+        return watches;
+    }
+
+    /** Returns the queues of all locks and elections. */
     LockQueue queue() {
         return queue;
-    }
-
-    /** Returns a request of the client to watch the keys. */
-    WatchCreate watch(KeyRange range, long startRevision) {
-        return WatchCreate.of(range, startRevision, caller.get());
-    }
-
-    /** Opens a stream of watchers; the user of this object closes it. */
-    WatchStream watches(WatchSink sink) {
-        return member.keys().watches().open(sink);
-    }
-
-    /** Runs the task when a stream can be opened after the hub has ended one. */
-    void whenWatchesOpen(Runnable task) {
-        member.keys().watches().whenOpen(task);
     }
 
     /** Writes a response header as field 1. */
@@ -91,9 +67,5 @@ final class LocalClient {
                 .varint(2, member.memberId())
                 .varint(3, revision)
                 .varint(4, member.term()));
-    }
-
-    private CompletableFuture<ApplyResult> propose(Command command) {
-        return member.propose(command, caller.get());
     }
 }

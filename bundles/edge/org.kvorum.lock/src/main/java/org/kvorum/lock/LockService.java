@@ -4,6 +4,8 @@ package org.kvorum.lock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.Delete;
+import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
@@ -12,7 +14,8 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.local.queue.Place;
+import org.kvorum.client.spi.Contender;
+import org.kvorum.command.KeyRange;
 
 /** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
 public final class LockService implements RpcService {
@@ -45,42 +48,45 @@ public final class LockService implements RpcService {
         var request = NameLeaseValue.decode(message);
         return client.session(request.lease())
                 .thenCompose(lease -> client.queue().enter(request.name(), lease, Bytes.EMPTY))
-                .thenCompose(place -> hold(place, client, end));
+                .thenCompose(contender -> hold(contender, client, end));
     }
 
-    private static CompletableFuture<Bytes> hold(Place place, LocalClient client, CallEnd end) {
-        var turn = client.queue().awaitTurn(place);
+    private static CompletableFuture<Bytes> hold(Contender contender, LocalClient client, CallEnd end) {
+        var turn = client.queue().awaitTurn(contender);
         end.cancels(turn);
-        return turn.thenCompose(come -> confirm(place, client))
+        return turn.thenCompose(come -> confirm(contender, client))
                 .thenApply(confirmed -> {
                     if (end.isCancelled()) {
                         throw RpcFailures.canceled();
                     }
                     return confirmed;
                 })
-                .exceptionallyCompose(failure -> release(place, client, failure))
+                .exceptionallyCompose(failure -> release(contender, client, failure))
                 .thenApply(confirmed -> client.header(confirmed.orElseThrow(LockService::expired))
-                        .bytes(2, place.key())
+                        .bytes(2, contender.key())
                         .toBytes());
     }
 
     /**
-     * Completes with the revision of the answer's header. A place that had to wait is read again, because its lease may
+     * Completes with the revision of the answer's header. A contender that had to wait is read again, because its lease may
      * have ended meanwhile; the result is empty then.
      */
-    private static CompletableFuture<Optional<Long>> confirm(Place place, LocalClient client) {
-        if (place.first()) {
-            return CompletableFuture.completedFuture(Optional.of(place.revision()));
+    private static CompletableFuture<Optional<Long>> confirm(Contender contender, LocalClient client) {
+        if (contender.first()) {
+            return CompletableFuture.completedFuture(Optional.of(contender.revision()));
         }
-        return client.queue()
-                .get(place.key())
-                .thenApply(found -> found.kvs().isEmpty() ? Optional.empty() : Optional.of(found.revision()));
+        return client.queue().find(contender);
     }
 
-    private static CompletableFuture<Optional<Long>> release(Place place, LocalClient client, Throwable failure) {
-        return client.delete(place.key()).handle((revision, ignored) -> {
+    private static CompletableFuture<Optional<Long>> release(Contender contender, LocalClient client, Throwable failure) {
+        return delete(contender.key(), client).handle((revision, ignored) -> {
             throw RpcFailures.of(failure);
         });
+    }
+
+    /** Completes with the revision, also if there was no such key. */
+    private static CompletableFuture<Long> delete(Bytes key, LocalClient client) {
+        return client.keyValue().delete(Delete.of(KeyRange.single(key))).thenApply(DeleteResult::revision);
     }
 
     private static RpcException expired() {
@@ -89,7 +95,7 @@ public final class LockService implements RpcService {
 
     private static CompletableFuture<Bytes> unlock(Bytes message, LocalClient client) {
         // The key is field 1, as the name is in the other requests.
-        return client.delete(NameLeaseValue.decode(message).name())
+        return delete(NameLeaseValue.decode(message).name(), client)
                 .thenApply(revision -> client.header(revision).toBytes());
     }
 }

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.watch.WatchMessage;
-import org.kvorum.api.watch.WatchSink;
-import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.client.rpc.Messages;
+import org.kvorum.client.rpc.ResumingWatch;
+import org.kvorum.client.rpc.SerialExecutor;
+import org.kvorum.client.rpc.WatchResponse;
+import org.kvorum.client.spi.LockQueue;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.KeyValue;
-import org.kvorum.local.queue.LockQueue;
 
 /**
- * One {@code Observe} call. Guarded by itself: requests come on the transport's loop, changes on the hub's, answers to
- * reads on the member's.
+ * One {@code Observe} call.
  *
  * <pre>
  *   look --none--> wait for the first put below the prefix --+
@@ -24,17 +25,19 @@ import org.kvorum.local.queue.LockQueue;
  *    +------------------------------- deleted <--------------------------------+
  * </pre>
  *
- * If the hub ends the watch, the observer continues at the next hub with the next revision. If that is compacted, it
- * reads the leader again.
+ * If a compaction has removed revisions that it has not seen, it looks again.
  */
-final class Observer implements RequestStream {
+final class Observer implements RequestStream, ResumingWatch.Listener {
     private final LocalClient client;
     private final ResponseStream responses;
+
+    /** Orders all events. The fields below belong to it. */
+    private final SerialExecutor serial = new SerialExecutor(Runnable::run);
+
     private Bytes name = Bytes.EMPTY;
     private boolean ended;
     private boolean following;
-
-    private @Nullable Inlet inlet;
+    private @Nullable ResumingWatch watch;
 
     Observer(LocalClient client, ResponseStream responses) {
         this.client = client;
@@ -42,15 +45,16 @@ final class Observer implements RequestStream {
     }
 
     @Override
-    public synchronized void next(Bytes request) {
-        try {
-            name = NameLeaseValue.decode(request).name();
-        } catch (WireFormatException e) {
-            ended = true;
-            responses.fail(RpcFailures.malformed(e));
-            return;
-        }
-        look();
+    public void next(Bytes request) {
+        serial.execute(() -> {
+            try {
+                name = NameLeaseValue.decode(request).name();
+                look();
+            } catch (WireFormatException e) {
+                ended = true;
+                responses.fail(RpcFailures.malformed(e));
+            }
+        });
     }
 
     @Override
@@ -59,152 +63,91 @@ final class Observer implements RequestStream {
     }
 
     @Override
-    public synchronized void cancelled() {
-        ended = true;
-        leave();
-    }
-
-    @Override
-    public synchronized void ready() {
-        if (inlet != null) {
-            inlet.ready();
-        }
-    }
-
-    private void look() {
-        var unused = client.queue().first(name).thenAccept(this::found).whenComplete((done, failure) -> {
-            if (failure != null) {
-                lost();
-            }
+    public void cancelled() {
+        serial.execute(() -> {
+            ended = true;
+            stopWatching();
         });
     }
 
-    private synchronized void found(RangeResult.Rows found) {
-        if (ended) {
-            return;
-        }
-        if (found.kvs().isEmpty()) {
-            following = false;
-            watch(KeyRange.prefix(LockQueue.prefix(name)), found.revision());
-        } else {
-            lead(found.kvs().get(0), found.revision());
-        }
+    @Override
+    public void ready() {
+        serial.execute(() -> Optional.ofNullable(watch).ifPresent(ResumingWatch::ready));
     }
 
-    private void lead(Bytes keyValue, long revision) {
-        tell(keyValue, revision);
-        following = true;
-        watch(KeyRange.single(KeyValue.decode(keyValue).key()), revision + 1);
+    @Override
+    public boolean isReady() {
+        return responses.isReady();
     }
 
-    private void watch(KeyRange range, long startRevision) {
-        inlet = new Inlet(range, startRevision, false);
-        inlet.open();
-    }
-
-    private void tell(Bytes keyValue, long revision) {
-        responses.send(client.header(revision).bytesPresent(2, keyValue).toBytes());
-    }
-
-    private synchronized void changed(Inlet from, WatchMessage message) {
-        if (inlet != from) {
-            return;
-        }
-        if (message.canceled()) {
-            if (from.resumed && message.compactRevision() > 0) {
-                leave();
-                look();
+    private void look() {
+        stopWatching();
+        var unused = client.keyValue().get(LockQueue.first(name)).whenComplete((found, failure) -> serial.execute(() -> {
+            if (failure != null || ended) {
+                end();
+            } else if (found.entries().isEmpty()) {
+                following = false;
+                watch(LockQueue.keys(name), found.revision());
             } else {
-                lost();
+                follow(found.entries().get(0), found.revision());
             }
-            return;
+        }));
+    }
+
+    private void follow(Entry leader, long revision) {
+        tell(leader, revision);
+        following = true;
+        watch(KeyRange.single(leader.key()), revision + 1);
+    }
+
+    private void watch(KeyRange keys, long startRevision) {
+        stopWatching();
+        watch = new ResumingWatch(client.watches(), ResumingWatch.request(keys, startRevision).toBytes(), serial, this).start();
+    }
+
+    private void stopWatching() {
+        if (watch != null) {
+            watch.close();
         }
-        for (var each : message.events()) {
-            var event = each.event();
-            from.next = event.modRevision() + 1;
-            if (following && event.delete()) {
-                leave();
+    }
+
+    private void tell(Entry leader, long revision) {
+        responses.send(client.header(revision).bytesPresent(2, Messages.encode(leader)).toBytes());
+    }
+
+    @Override
+    public void received(WatchResponse response) {
+        if (response.compactRevision() > 0) {
+            look();
+        } else if (response.canceled()) {
+            end();
+        }
+        for (var event : response.events()) {
+            if (following && event.isDelete()) {
                 look();
                 return;
             }
-            if (!following && !event.delete()) {
-                leave();
-                lead(event.keyValue(), event.modRevision());
+            if (!following && !event.isDelete()) {
+                follow(event.entry(), event.entry().modRevision());
                 return;
             }
             if (following) {
-                tell(event.keyValue(), message.revision());
+                tell(event.entry(), response.revision());
             }
         }
     }
 
-    private synchronized void resume(Inlet from) {
-        if (inlet == from) {
-            leave();
-            inlet = new Inlet(from.range, from.next, true);
-            inlet.open();
-        }
+    @Override
+    public void ended(KvorumException reason) {
+        end();
     }
 
-    private synchronized void lost() {
+    /** As in etcd, the client does not learn the reason. */
+    private void end() {
         if (!ended) {
             ended = true;
-            leave();
+            stopWatching();
             responses.complete();
-        }
-    }
-
-    private void leave() {
-        if (inlet != null) {
-            inlet.close();
-            inlet = null;
-        }
-    }
-
-    /** The receiving end of one stream of one hub. Messages of earlier streams are ignored. */
-    private final class Inlet implements WatchSink {
-        private final KeyRange range;
-        private final boolean resumed;
-        private long next;
-        private @Nullable WatchStream stream;
-
-        Inlet(KeyRange range, long next, boolean resumed) {
-            this.range = range;
-            this.next = next;
-            this.resumed = resumed;
-        }
-
-        void open() {
-            // Set `stream` before the hub can send anything.
-            stream = client.watches(this);
-            stream.create(client.watch(range, next));
-        }
-
-        void ready() {
-            if (stream != null) {
-                stream.ready();
-            }
-        }
-
-        void close() {
-            if (stream != null) {
-                stream.close();
-            }
-        }
-
-        @Override
-        public boolean isReady() {
-            return responses.isReady();
-        }
-
-        @Override
-        public void send(WatchMessage message) {
-            changed(this, message);
-        }
-
-        @Override
-        public void ended() {
-            client.whenWatchesOpen(() -> resume(this));
         }
     }
 }

@@ -2,11 +2,13 @@
 package org.kvorum.lock;
 
 import java.util.concurrent.CompletionException;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.client.rpc.Errors;
 
 /**
  * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the texts of its
@@ -34,6 +36,9 @@ final class RpcFailures {
         }
         if (failure instanceof RpcException ready) {
             return ready;
+        }
+        if (failure instanceof KvorumException refused) {
+            return refused.code() == ErrorCode.LIMIT_REACHED ? Errors.status(refused) : unknown(refused.getMessage());
         }
         if (failure instanceof RequestException refused) {
             // etcd has no limits, and clients should see that they may try again.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.embed;
 
+import org.kvorum.local.LocalServices;
+import org.kvorum.api.client.Client;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -225,6 +227,16 @@ public final class KvorumServer implements AutoCloseable {
     /** Returns the member itself, for use without a network. The server must be ready. */
     public Member member() {
         return running(member);
+    }
+
+    /**
+     * Returns a client that uses this member without a network. It may do everything, also when authentication is
+     * enabled. It ends with the server at the latest. The server must be ready.
+     */
+    public Client client() {
+        var client = new LocalServices(running(member));
+        var unused = over.thenRun(client::close);
+        return client;
     }
 
     /** Returns the id of the cluster's leader, 0 if none is known. The server must be ready. */

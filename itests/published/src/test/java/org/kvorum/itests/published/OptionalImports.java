@@ -21,6 +21,8 @@ final class OptionalImports {
             Map.of(
                     "io.grpc", "the messages work without gRPC; only the stubs need it",
                     "com.google.common.util.concurrent", "only the stubs with futures need it"),
+            "org.kvorum.tls",
+            Map.of("io.netty", "a client uses the sockets of the JDK"),
             "org.kvorum.sockets",
             Map.of("io.netty.channel.epoll", "NIO serves where the native transport is missing"),
             "org.kvorum.grpc",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.discovery.dns;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.client.net.NameServer;
+import org.kvorum.client.net.SrvRecord;
 import org.kvorum.text.HostPort;
 import org.kvorum.text.Url;
 
@@ -27,7 +30,7 @@ final class SrvCluster {
             .thenComparing(SrvRecord::target)
             .thenComparingInt(SrvRecord::port);
 
-    private final Names names;
+    private final NameServer names;
     private final String name;
     private final List<String> peerUrls;
 
@@ -36,7 +39,7 @@ final class SrvCluster {
      *
      * @param peerUrls the advertised peer URLs, by which the member finds itself in the records
      */
-    SrvCluster(Names names, String name, List<String> peerUrls) {
+    SrvCluster(NameServer names, String name, List<String> peerUrls) {
         this.names = names;
         this.name = name;
         this.peerUrls = peerUrls;
@@ -72,9 +75,9 @@ final class SrvCluster {
      *
      * @param domain the domain of {@code --discovery-srv}
      * @param suffix the suffix of the service names, with its dash, or empty
-     * @throws NotYetException if a record or an address is missing
+     * @throws IOException if a record or an address is missing
      */
-    String find(String domain, String suffix) throws NotYetException {
+    String find(String domain, String suffix) throws IOException {
         var own = ownUrls();
         var found = new LinkedHashSet<Endpoint>();
         var services = List.of(
@@ -87,13 +90,13 @@ final class SrvCluster {
                     .forEach(record -> found.add(new Endpoint(service.scheme(), record.endpoint())));
         }
         if (found.isEmpty()) {
-            throw new NotYetException("no SRV records for "
+            throw new IOException("no SRV records for "
                     + String.join(" or ", services.stream().map(Service::name).toList()));
         }
         return named(found, own);
     }
 
-    private Map<Endpoint, Set<InetAddress>> ownUrls() throws NotYetException {
+    private Map<Endpoint, Set<InetAddress>> ownUrls() throws IOException {
         var own = new HashMap<Endpoint, Set<InetAddress>>();
         for (var url : Endpoint.of(peerUrls)) {
             own.put(url, names.addresses(url.endpoint().host()));
@@ -106,7 +109,7 @@ final class SrvCluster {
         return own;
     }
 
-    private String named(Set<Endpoint> found, Map<Endpoint, Set<InetAddress>> own) throws NotYetException {
+    private String named(Set<Endpoint> found, Map<Endpoint, Set<InetAddress>> own) throws IOException {
         var pairs = new ArrayList<String>();
         boolean self = false;
         int number = 0;
@@ -120,14 +123,14 @@ final class SrvCluster {
             }
         }
         if (!self) {
-            throw new NotYetException("cannot find local etcd member \"" + name + "\" in SRV records; they name "
+            throw new IOException("cannot find local etcd member \"" + name + "\" in SRV records; they name "
                     + String.join(",", found.stream().map(Endpoint::toString).toList())
                     + ", and --initial-advertise-peer-urls is " + String.join(",", peerUrls));
         }
         return String.join(",", pairs);
     }
 
-    private boolean isOwn(Endpoint url, Map<Endpoint, Set<InetAddress>> own) throws NotYetException {
+    private boolean isOwn(Endpoint url, Map<Endpoint, Set<InetAddress>> own) throws IOException {
         var addresses = names.addresses(url.endpoint().host());
         for (var mine : own.entrySet()) {
             if (mine.getKey().endpoint().port() == url.endpoint().port()

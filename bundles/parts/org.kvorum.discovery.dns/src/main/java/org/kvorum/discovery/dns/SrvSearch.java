@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.discovery.dns;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.member.Setting;
+import org.kvorum.client.net.NameServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,12 +19,12 @@ final class SrvSearch {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     private final DiscoveryRequest request;
-    private final Names names;
+    private final NameServer names;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
     /** Owned by the loop. */
     private Duration pause = FIRST_PAUSE;
 
-    SrvSearch(DiscoveryRequest request, Names names) {
+    SrvSearch(DiscoveryRequest request, NameServer names) {
         this.request = request;
         this.names = names;
     }
@@ -46,7 +48,7 @@ final class SrvSearch {
                     .addKeyValue("initial-cluster", members)
                     .log("got bootstrap from DNS");
             result.complete(new DiscoveredCluster(members, request.settings().get(Setting.INITIAL_CLUSTER_TOKEN)));
-        } catch (NotYetException e) {
+        } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("discovery-srv", domain)
                     .addKeyValue("error", e.getMessage())

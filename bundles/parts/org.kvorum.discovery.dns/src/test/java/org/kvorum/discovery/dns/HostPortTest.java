@@ -4,7 +4,6 @@ package org.kvorum.discovery.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,24 +20,12 @@ final class HostPortTest {
         "[fd00::1]:5353,[fd00::1]:5353"
     })
     void nameServerMayHaveAPort(String text, String written) {
-        assertThat(NameServer.parse(text)).hasToString(written);
+        assertThat(DnsDiscovery.parse(text)).hasToString(written);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {":53", "a:", "a:b", "a:0", "a:65536", "[::1]:"})
     void nameServerHasAHostAndAPortThatExists(String text) {
-        assertThatThrownBy(() -> NameServer.parse(text)).isInstanceOf(DiscoveryException.class);
-    }
-
-    @Test
-    void parsesRecordsInTheFormatOfAZoneFile() {
-        assertThat(SrvRecord.parse("10 5 2380 infra0.example.org.").endpoint()).hasToString("infra0.example.org:2380");
-    }
-
-    @Test
-    void lastLineOfSearchDomainsCounts() {
-        assertThat(ResolverFile.searchDomains("domain a\nnameserver 10.0.0.1\nsearch b.c. d\t.\n"))
-                .containsExactly("b.c", "d");
-        assertThat(ResolverFile.searchDomains("# search a\n")).isEmpty();
+        assertThatThrownBy(() -> DnsDiscovery.parse(text)).isInstanceOf(DiscoveryException.class);
     }
 }

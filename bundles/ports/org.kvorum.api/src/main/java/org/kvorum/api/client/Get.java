@@ -14,9 +14,10 @@ import org.kvorum.command.KeyRange;
  * @param order the order of the entries
  * @param serializable whether to read only what this member has applied: faster, needs no majority, may be stale
  * @param content which parts of the entries to return
+ * @param maxCreateRevision leaves out keys that were created after this revision; 0 for none
  */
 public record Get(
-        KeyRange keys, long limit, long revision, SortBy sortBy, Order order, boolean serializable, Content content)
+        KeyRange keys, long limit, long revision, SortBy sortBy, Order order, boolean serializable, Content content, long maxCreateRevision)
         implements Op {
     /** The field by which entries are sorted. */
     public enum SortBy {
@@ -52,7 +53,7 @@ public record Get(
 
     /** Returns a read of an interval. */
     public static Get of(KeyRange keys) {
-        return new Get(keys, 0, 0, SortBy.KEY, Order.NATURAL, false, Content.ALL);
+        return new Get(keys, 0, 0, SortBy.KEY, Order.NATURAL, false, Content.ALL, 0);
     }
 
     /** Returns a read of one key. */
@@ -72,31 +73,36 @@ public record Get(
 
     /** Returns this read with a maximum number of entries. */
     public Get limit(long entries) {
-        return new Get(keys, entries, revision, sortBy, order, serializable, content);
+        return new Get(keys, entries, revision, sortBy, order, serializable, content, maxCreateRevision);
     }
 
     /** Returns this read at a revision. */
     public Get at(long wantedRevision) {
-        return new Get(keys, limit, wantedRevision, sortBy, order, serializable, content);
+        return new Get(keys, limit, wantedRevision, sortBy, order, serializable, content, maxCreateRevision);
     }
 
     /** Returns this read with its entries sorted. */
     public Get sorted(SortBy by, Order wantedOrder) {
-        return new Get(keys, limit, revision, by, wantedOrder, serializable, content);
+        return new Get(keys, limit, revision, by, wantedOrder, serializable, content, maxCreateRevision);
     }
 
     /** Returns this read as a serializable one: it returns what this member has applied. */
     public Get local() {
-        return new Get(keys, limit, revision, sortBy, order, true, content);
+        return new Get(keys, limit, revision, sortBy, order, true, content, maxCreateRevision);
+    }
+
+    /** Returns this read without the keys that were created after a revision. */
+    public Get createdUpTo(long lastRevision) {
+        return new Get(keys, limit, revision, sortBy, order, serializable, content, lastRevision);
     }
 
     /** Returns this read without the values. */
     public Get keysOnly() {
-        return new Get(keys, limit, revision, sortBy, order, serializable, Content.KEYS);
+        return new Get(keys, limit, revision, sortBy, order, serializable, Content.KEYS, maxCreateRevision);
     }
 
     /** Returns this read so that it returns only the number of keys. */
     public Get countOnly() {
-        return new Get(keys, limit, revision, sortBy, order, serializable, Content.COUNT);
+        return new Get(keys, limit, revision, sortBy, order, serializable, Content.COUNT, maxCreateRevision);
     }
 }

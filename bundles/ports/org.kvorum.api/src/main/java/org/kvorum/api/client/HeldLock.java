@@ -7,8 +7,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A lock that this client holds. Like every lock kept in a store it can be lost without the holder noticing at once.
- * Therefore guard each write in its own transaction with {@code Condition.number(lock.key(), CREATE_REVISION, EQUAL,
- * lock.revision())}. Thread-safe.
+ * Therefore make each write a transaction with the condition {@link #isHeld()}, and give {@link #revision()} to other
+ * systems as a fencing token. Thread-safe.
  */
 @ProviderType
 public interface HeldLock extends AutoCloseable {
@@ -17,6 +17,14 @@ public interface HeldLock extends AutoCloseable {
 
     /** Returns the revision that created the key. It grows with every new holder, so it serves as a fencing token. */
     long revision();
+
+    /** Returns the lease that the key is attached to. */
+    long lease();
+
+    /** Returns the condition that this client still holds the lock. */
+    default Condition isHeld() {
+        return Condition.number(key(), Condition.Target.CREATE_REVISION, Condition.Relation.EQUAL, revision());
+    }
 
     /**
      * Returns a future that completes when the lock is lost; see {@link HeldLease#lost()}. Never completes if the lock

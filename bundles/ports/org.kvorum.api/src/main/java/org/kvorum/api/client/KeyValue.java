@@ -7,11 +7,11 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The keys of a cluster, accessed through one of its members. Thread-safe; see the package for errors and threads. */
+/** The keys of a cluster. Thread-safe; see the package for errors and threads. */
 @ProviderType
 public interface KeyValue {
     /**
-     * Service property of all client services: the id of the cluster, a {@code Long}. Revisions of different clusters
+     * Service property of the services of a member in the same framework: the id of the cluster, a {@code Long}. Revisions of different clusters
      * cannot be compared.
      */
     String CLUSTER_ID = "kvorum.cluster.id";

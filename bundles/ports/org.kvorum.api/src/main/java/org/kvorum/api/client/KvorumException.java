@@ -5,8 +5,12 @@ import java.io.Serial;
 import java.util.EnumSet;
 import java.util.Set;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 
-/** A request that was refused or whose outcome is unknown. The message is etcd's error text. Has no stack trace. */
+/**
+ * A request that was refused or whose outcome is unknown. The message is the server's error text, or says why no server
+ * has answered. Has no stack trace.
+ */
 public final class KvorumException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -19,23 +23,53 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.TIMEOUT_WAIT_APPLIED,
             ErrorCode.DEADLINE_EXCEEDED,
             ErrorCode.REQUEST_CANCELED,
-            ErrorCode.TXN_ANSWER_TOO_LARGE);
+            ErrorCode.TXN_ANSWER_TOO_LARGE,
+            ErrorCode.MEMBER_DAMAGED,
+            ErrorCode.CONNECTION_LOST,
+            ErrorCode.CLIENT_CLOSED);
 
-    private static final Set<ErrorCode> REFUSED_FOR_NOW = EnumSet.of(
-            ErrorCode.LEADER_CHANGED,
-            ErrorCode.NO_LEADER,
+    /** The codes of gRPC that no server uses for a request that it has executed. */
+    private static final Set<StatusCode> REFUSALS = EnumSet.of(
+            StatusCode.INVALID_ARGUMENT,
+            StatusCode.NOT_FOUND,
+            StatusCode.ALREADY_EXISTS,
+            StatusCode.PERMISSION_DENIED,
+            StatusCode.FAILED_PRECONDITION,
+            StatusCode.OUT_OF_RANGE,
+            StatusCode.UNIMPLEMENTED,
+            StatusCode.UNAUTHENTICATED);
+
+    /** The errors that pass, in addition to those with the codes Unavailable and DeadlineExceeded. */
+    private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
             ErrorCode.NOT_LEADER,
             ErrorCode.NOT_PRIMARY_LESSOR,
             ErrorCode.PROPOSAL_DROPPED,
             ErrorCode.TOO_MANY_REQUESTS,
-            ErrorCode.UNHEALTHY);
+            ErrorCode.LIMIT_REACHED,
+            ErrorCode.REQUEST_CANCELED);
 
     private final ErrorCode code;
+    private final StatusCode status;
 
-    /** Creates the exception. */
+    /** Creates the exception with the usual text of the error. */
     public KvorumException(ErrorCode code) {
-        super(code.text(), null, false, false);
+        this(code, code.status(), code.text());
+    }
+
+    /** Creates the exception with details, which follow the text of the error. */
+    public KvorumException(ErrorCode code, String details) {
+        this(code, code.status(), code.text() + ": " + details);
+    }
+
+    /** Creates the exception for the status of a gRPC call. */
+    public KvorumException(StatusCode status, String text) {
+        this(ErrorCode.ofText(text), status, text);
+    }
+
+    private KvorumException(ErrorCode code, StatusCode status, String text) {
+        super(text, null, false, false);
         this.code = code;
+        this.status = status;
     }
 
     /** Returns the reason. */
@@ -43,9 +77,19 @@ public final class KvorumException extends RuntimeException {
         return code;
     }
 
+    /** Returns the status code of gRPC. */
+    public StatusCode status() {
+        return status;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
     /** Returns whether the outcome is unknown: a write may have been applied or not. A read can simply be repeated. */
     public boolean isIndeterminate() {
-        return INDETERMINATE.contains(code);
+        return code == ErrorCode.OTHER ? !REFUSALS.contains(status) : INDETERMINATE.contains(code);
     }
 
     /**
@@ -53,6 +97,6 @@ public final class KvorumException extends RuntimeException {
      * may be applied twice: guard it with a {@link Condition}.
      */
     public boolean isRetryable() {
-        return REFUSED_FOR_NOW.contains(code) || isIndeterminate();
+        return status == StatusCode.UNAVAILABLE || status == StatusCode.DEADLINE_EXCEEDED || TEMPORARY.contains(code);
     }
 }

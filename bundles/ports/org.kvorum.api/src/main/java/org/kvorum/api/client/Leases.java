@@ -30,6 +30,6 @@ public interface Leases {
     /** Returns the state of a lease. Fails with {@code LEASE_NOT_FOUND} if the lease is gone. */
     CompletableFuture<LeaseState> state(long id, boolean keys);
 
-    /** Returns the leases that this member knows, the next one to expire first. */
-    List<Long> all();
+    /** Completes with the ids of all leases. */
+    CompletableFuture<List<Long>> all();
 }

@@ -19,7 +19,12 @@ public interface Locks {
      *
      * @param ttl how long the lock stays taken after this process dies
      */
-    CompletableFuture<HeldLock> lock(Bytes name, Duration ttl);
+    default CompletableFuture<HeldLock> lock(Bytes name, Duration ttl) {
+        return lock(name, Bytes.EMPTY, ttl);
+    }
+
+    /** Waits for the lock, with a value in its key. Others can read it to learn who holds the lock, as in an election. */
+    CompletableFuture<HeldLock> lock(Bytes name, Bytes value, Duration ttl);
 
     /** Waits for the lock. */
     default CompletableFuture<HeldLock> lock(String name, Duration ttl) {

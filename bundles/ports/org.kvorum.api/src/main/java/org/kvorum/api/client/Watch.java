@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.client;
 
+import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.listener.WatchListener;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Reports changes of keys in the order in which one member applies them. Thread-safe. */
+/** Reports changes of keys in the order of their revisions. Thread-safe. */
 @ProviderType
 public interface Watch {
     /**
-     * Starts a watch. Each watch calls its listener on a thread of its own. About one mebibyte of unread changes is
-     * buffered; the others stay in the store. If the member's watch hub is replaced, the watch continues with the next
-     * revision.
+     * Starts a watch. Without a start revision, it reports every later write of this client, and all others after
+     * {@link Watching#created()}. The listener may block; it delays no other one. About one mebibyte of unread changes
+     * is buffered; the others stay in the store. After a lost connection or a replaced bundle, the watch continues with
+     * the next revision.
      *
      * <p>Several intervals are watched as one interval from the first key to the last, so that each revision is
      * reported as a whole. For intervals that are far apart, use two watches.
@@ -22,9 +24,12 @@ public interface Watch {
     interface Watching extends AutoCloseable {
         /**
          * Returns the revision to continue with: all earlier ones were reported to the listener or did not change the
-         * watched keys.
+         * watched keys. It is 0 until a watch without a start revision knows where it begins.
          */
         long nextRevision();
+
+        /** Returns a future that completes when a member has accepted the watch. It fails if the watch ends before. */
+        CompletableFuture<Void> created();
 
         /**
          * Stops the watch. No new call of the listener begins, but a running one continues. Thread-safe; the listener

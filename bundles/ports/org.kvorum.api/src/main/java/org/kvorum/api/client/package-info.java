@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kvorum for Java in the same process: keys, watches, leases and locks without a network. Implemented by
- * {@code org.kvorum.local} for each member, called by other bundles and by applications that embed a member, on any
- * thread; nothing blocks. Futures complete on the member's event loops, so dependent stages must not block: use the
- * {@code Async} methods with an executor of your own, or call {@code join} on a thread of your own.
+ * Kvorum and etcd for Java: keys, watches, leases and locks, all reached from a {@link Client}. Implemented by
+ * {@code org.kvorum.client} over the network, and by {@code org.kvorum.local} for a member in the same process. Any
+ * thread may call; nothing blocks. In the same process, futures complete on the member's event loops, so dependent
+ * stages must not block: use the {@code Async} methods, or call {@code join} on a thread of your own.
  *
  * <p>A request that is refused, or whose outcome is unknown, completes its future with {@link KvorumException}.
  */

@@ -84,7 +84,15 @@ public enum ErrorCode {
     NO_PASSWORD_USER(StatusCode.UNKNOWN, "auth: authentication failed, password was given for no password user"),
     PASSWORD_TOO_LONG(StatusCode.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
     TOKENS_NOT_SIGNED(StatusCode.UNKNOWN, "auth: token signing attempted with verify-only key"),
-    TOKENS_MISSING(StatusCode.UNKNOWN, "auth: no token provider for --auth-token is installed");
+    TOKENS_MISSING(StatusCode.UNKNOWN, "auth: no token provider for --auth-token is installed"),
+    /** Only in clients: no member could be reached, so the request was not sent. */
+    UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
+    /** Only in clients: the connection broke after the request was sent. */
+    CONNECTION_LOST(StatusCode.UNAVAILABLE, "the connection was lost"),
+    /** Only in clients: the client is closed. */
+    CLIENT_CLOSED(StatusCode.CANCELED, "the client is closed"),
+    /** Only in clients: an error whose text is not in this list. */
+    OTHER(StatusCode.UNKNOWN, "unknown error");
 
     private final StatusCode status;
     private final String text;
@@ -92,6 +100,16 @@ public enum ErrorCode {
     ErrorCode(StatusCode status, String text) {
         this.status = status;
         this.text = text;
+    }
+
+    /** Returns the error that has this text, possibly followed by a colon and details; {@link #OTHER} if none has. */
+    public static ErrorCode ofText(String text) {
+        for (var error : values()) {
+            if (text.equals(error.text) || text.startsWith(error.text + ": ")) {
+                return error;
+            }
+        }
+        return OTHER;
     }
 
     /** Returns the status code for clients. */

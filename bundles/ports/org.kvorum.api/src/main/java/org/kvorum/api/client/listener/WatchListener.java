@@ -7,7 +7,7 @@ import org.kvorum.api.client.WatchEvent;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Receives changes of keys in the order of their revisions, each revision once and as a whole, on one thread. A slow
+ * Receives changes of keys in the order of their revisions, each revision once and as a whole, one call at a time. A slow
  * listener does not delay others; unread changes stay in the store.
  *
  * <p>If a listener throws, the exception is logged and the listener is not called again for that revision.
@@ -55,8 +55,8 @@ public interface WatchListener {
     default void compacted(long fromRevision, long nextRevision) {}
 
     /**
-     * Called at most once, as the last call, if the watch ends without {@code close}: its member stopped, or it refused
-     * the request.
+     * Called at most once, as the last call, if the watch ends without {@code close}: its client was closed, its member
+     * stopped, or the watch was refused. The reason is also logged.
      */
     default void ended(KvorumException reason) {}
 

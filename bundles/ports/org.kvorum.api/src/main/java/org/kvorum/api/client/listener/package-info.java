@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The listener interface for changes of keys. Implementations are passed to {@code org.kvorum.api.client.Watch}, or
- * registered as services and found by {@code org.kvorum.local}. Each listener has a thread of its own, which it may
- * block.
+ * registered as services and found by {@code org.kvorum.local}. A listener may block its thread.
  */
 @Export
 @Version("1.0.0")

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.spi.Watches;
+
+/** The unary calls of one client. Their futures complete on threads that the application may block. */
+final class Calls {
+    private final RpcClient rpc;
+    private final Watches watches;
+    private final CallOptions options;
+    private final Set<CompletableFuture<Bytes>> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    Calls(RpcClient rpc, Watches watches, Duration timeout) {
+        this.rpc = rpc;
+        this.watches = watches;
+        this.options = CallOptions.within(timeout).with(CallOptions.REQUIRE_LEADER);
+    }
+
+    /** Returns the usual options. With them, a member that is cut off refuses at once, and another one is asked. */
+    CallOptions options() {
+        return options;
+    }
+
+    <T> CompletableFuture<T> call(Method method, Bytes request, CallOptions given, Function<Bytes, T> decoder) {
+        var call = method.writes() && !given.idempotent()
+                ? rpc.callAfter(watches.started(), method, request, given)
+                : rpc.call(method, request, given);
+        running.add(call);
+        if (closed) {
+            call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
+        }
+        var result = new CompletableFuture<T>();
+        var unused = call.whenComplete((response, failure) -> running.remove(call))
+                .thenApplyAsync(decoder, rpc.scheduler())
+                .whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        rpc.scheduler().execute(() -> result.completeExceptionally(Errors.of(failure)));
+                    }
+                });
+        return result;
+    }
+
+    /** Gives the running calls a moment to end, because they may release a lock. Then fails them and all later ones. */
+    void close(Duration patience) {
+        var all = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
+        all.exceptionally(failure -> null)
+                .completeOnTimeout(null, patience.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+        closed = true;
+        running.forEach(call -> call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED)));
+    }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.client.net.Balancer;
+import org.kvorum.client.net.ConnectionOptions;
+import org.kvorum.client.net.Dialer;
+import org.kvorum.client.net.NameServer;
+import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.client.spi.AbstractClient;
+import org.kvorum.client.spi.Watches;
+import org.kvorum.tls.TlsFiles;
+
+/**
+ * A client of a cluster of Kvorum or etcd, over the network. Make one for each cluster, and share it. Thread-safe.
+ *
+ * <pre>{@code
+ * try (var client = KvorumClient.connect("localhost:2379")) {
+ *     client.keyValue().put("greeting", "hello").join();
+ * }
+ * }</pre>
+ *
+ * <p>It connects at the first request, and uses one member until that fails. A request waits for a connection and for a
+ * leader until its timeout. It is repeated only if that is safe; otherwise {@link KvorumException#isIndeterminate()}
+ * says whether a write may have happened. Futures and listeners run on daemon threads of the client, and may block.
+ */
+public final class KvorumClient extends AbstractClient {
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+
+    private final Calls calls;
+    private final Runnable disconnect;
+
+    private KvorumClient(Calls calls, Watches watches, Scheduler scheduler, Runnable disconnect) {
+        super(new RemoteKeyValue(calls), watches, new RemoteLeases(calls, scheduler), scheduler);
+        this.calls = calls;
+        this.disconnect = disconnect;
+    }
+
+    /**
+     * Returns a client with the default options. It does not wait for a connection.
+     *
+     * @param endpoints see {@link Builder#endpoints(List)}
+     */
+    public static KvorumClient connect(String... endpoints) {
+        return builder().endpoints(endpoints).connect();
+    }
+
+    /** Returns a builder for a client with TLS, a user, or other options. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /**
+     * Returns the services on top of existing calls, for tools. Closing the client leaves the connections open.
+     *
+     * @param timeout the time for each request; zero for no limit
+     */
+    public static KvorumClient over(RpcClient rpc, Duration timeout) {
+        return over(rpc, timeout, () -> {});
+    }
+
+    private static KvorumClient over(RpcClient rpc, Duration timeout, Runnable disconnect) {
+        var watches = new Watches(rpc.watches(CallOptions.REQUIRE_LEADER), rpc.scheduler(), () -> 0);
+        return new KvorumClient(new Calls(rpc, watches, timeout), watches, rpc.scheduler(), disconnect);
+    }
+
+    /** {@inheritDoc} Waits up to two seconds for running requests, so that a lock that was just closed is released. */
+    @Override
+    public void close() {
+        stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
+        calls.close(CLOSE_PATIENCE);
+        disconnect.run();
+    }
+
+    /** The options of a client. Not thread-safe. */
+    public static final class Builder {
+        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+        private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
+        private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+
+        private List<String> endpoints = List.of();
+        private String domain = "";
+        private String serviceName = "";
+        private Duration syncInterval = Duration.ZERO;
+        private Duration timeout = Duration.ofSeconds(10);
+        private Credentials credentials = Credentials.NONE;
+        private String authorities = "";
+        private String certificate = "";
+        private String key = "";
+        private String serverName = "";
+
+        private Builder() {}
+
+        /** Sets the members to connect to; see {@link #endpoints(List)}. */
+        public Builder endpoints(String... members) {
+            return endpoints(List.of(members));
+        }
+
+        /**
+         * Sets the members to connect to. Each is {@code host:port}, or a URL with {@code http}, {@code https},
+         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a file for it
+         * is set.
+         *
+         * @throws IllegalArgumentException if one is malformed
+         */
+        public Builder endpoints(List<String> members) {
+            endpoints = members.stream().flatMap(each -> Stream.of(each.split(",", -1))).map(String::strip).toList();
+            endpoints.forEach(Dialer::check);
+            return this;
+        }
+
+        /**
+         * Finds the members by the SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd, their certificates
+         * must be valid for the domain. If no file for TLS is set, the records {@code _etcd-client._tcp} count too.
+         *
+         * @param name the suffix of the service names, as with {@code --discovery-srv-name}; may be empty
+         */
+        public Builder discoverySrv(String srvDomain, String name) {
+            domain = srvDomain;
+            serviceName = name;
+            return this;
+        }
+
+        /**
+         * Makes the client ask the cluster for its members at this interval, and use their advertised URLs. If no member
+         * answers, it adds the first endpoints, or the current SRV records. The default is zero: the endpoints never change.
+         */
+        public Builder syncEndpoints(Duration interval) {
+            syncInterval = notNegative(interval);
+            return this;
+        }
+
+        /** Sets the time for each request, with its repetitions; zero for no limit. The default is ten seconds. */
+        public Builder timeout(Duration time) {
+            timeout = notNegative(time);
+            return this;
+        }
+
+        /** Logs in as this user, and again whenever the token has expired. */
+        public Builder user(String name, String password) {
+            credentials = new Credentials(name, password, "");
+            return this;
+        }
+
+        /** Sends this token, for example a JWT of your own issuer. The client cannot renew it. */
+        public Builder token(String token) {
+            credentials = new Credentials("", "", token);
+            return this;
+        }
+
+        /**
+         * Sets the PEM file with the authorities of the members' certificates. The default is those of the system. A
+         * changed file is used for the next connection.
+         */
+        public Builder trustedCa(Path file) {
+            authorities = file.toString();
+            return this;
+        }
+
+        /** Sets the PEM files that identify this client. Changed files are used for the next connection. */
+        public Builder certificate(Path certificateFile, Path keyFile) {
+            certificate = certificateFile.toString();
+            key = keyFile.toString();
+            return this;
+        }
+
+        /** Sets the name for which the members' certificates must be valid. The default is the host of each endpoint. */
+        public Builder serverName(String name) {
+            serverName = name;
+            return this;
+        }
+
+        private static Duration notNegative(Duration time) {
+            if (time.isNegative()) {
+                throw new IllegalArgumentException("the time " + time + " must not be negative");
+            }
+            return time;
+        }
+
+        /**
+         * Returns the client. It reads the files and the SRV records, but does not wait for a connection.
+         *
+         * @throws IllegalArgumentException if there are neither endpoints nor a domain, or both
+         * @throws UncheckedIOException if a file is missing or not valid, or the domain has no records
+         */
+        public KvorumClient connect() {
+            if (endpoints.isEmpty() == domain.isEmpty()) {
+                throw new IllegalArgumentException("a client needs either endpoints or a domain with SRV records");
+            }
+            boolean secure = !authorities.isEmpty() || !certificate.isEmpty();
+            var tls = ConnectionOptions.tls(
+                    new TlsFiles(certificate, key, authorities, ""), serverName.isEmpty() ? domain : serverName, false);
+            var options =
+                    new ConnectionOptions(tls, secure, CONNECT_TIMEOUT, PING_INTERVAL, PING_TIMEOUT, false, Integer.MAX_VALUE);
+            var seeds = seeds(endpoints, domain, serviceName, secure);
+            var scheduler = Scheduler.system();
+            Balancer balancer;
+            try {
+                var first = new ArrayList<>(seeds.get());
+                // so that the clients of a cluster do not all use its first member
+                Collections.rotate(first, scheduler.random().nextInt(first.size()));
+                balancer = new Balancer(first, new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+            var rpc = new RpcClient(balancer, credentials, scheduler);
+            if (!syncInterval.isZero()) {
+                balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(CONNECT_TIMEOUT))
+                        .exceptionallyAsync(
+                                failure -> Stream.concat(balancer.endpoints().stream(), seeds.get().stream()).toList(),
+                                scheduler));
+            }
+            return over(rpc, timeout, () -> {
+                balancer.close();
+                scheduler.close();
+            });
+        }
+
+        /** Returns the source of the first endpoints. They are also added again whenever no member answers. */
+        private static Supplier<List<String>> seeds(List<String> endpoints, String domain, String name, boolean secure) {
+            return () -> {
+                try {
+                    return domain.isEmpty()
+                            ? endpoints
+                            : NameServer.ofSystem().clientEndpoints(domain, name, !secure, ignored -> {}).stream()
+                                    .map(NameServer.ClientEndpoint::url)
+                                    .toList();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e.getMessage(), e);
+                }
+            };
+        }
+    }
+}

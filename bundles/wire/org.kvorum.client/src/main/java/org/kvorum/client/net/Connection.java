@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.net;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.FrameOutput;
+import org.kvorum.frames.Frames;
+import org.kvorum.frames.HeaderDecoder;
+import org.kvorum.frames.Hpack;
+import org.kvorum.frames.Http2Error;
+import org.kvorum.text.GoDuration;
+
+/**
+ * A connection of HTTP/2 (RFC 9113) for gRPC calls. One thread reads frames and calls the responses; another one
+ * writes what {@link Streams} has collected, so callers never wait for the network. Thread-safe.
+ */
+final class Connection implements RpcChannel {
+    private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
+    private static final Duration PING_TIMEOUT_DEFAULT = Duration.ofSeconds(20);
+
+    private final Endpoint endpoint;
+    private final ConnectionOptions options;
+    private final Scheduler scheduler;
+    private final Socket raw;
+    private final DataInputStream input;
+    private final OutputStream output;
+    private final Streams streams = new Streams();
+
+    /** These belong to the reading thread. */
+    private final HeaderDecoder decoder = new HeaderDecoder(Streams.HEAD_BYTES_MAX);
+
+    private final FrameInput frame = new FrameInput(Frames.DEFAULT_FRAME_BYTES_MAX);
+    private int type;
+    private int flags;
+    private int id;
+    private int unacknowledged;
+
+    private volatile long heardNanos;
+    private volatile Cancellable pingTimer = () -> {};
+    private volatile @Nullable KvorumException abortReason;
+
+    /**
+     * Exchanges the first frames. Blocks.
+     *
+     * @param raw the socket without TLS
+     */
+    Connection(Endpoint endpoint, Socket socket, Socket raw, ConnectionOptions options, Scheduler scheduler)
+            throws IOException {
+        this.endpoint = endpoint;
+        this.options = options;
+        this.scheduler = scheduler;
+        this.raw = raw;
+        this.input = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 15));
+        this.output = socket.getOutputStream();
+        try {
+            var preface = Objects.requireNonNull(streams.take(new FrameOutput(0)));
+            output.write(preface.array(), 0, preface.length());
+            readFrame();
+            if (type != Frames.SETTINGS) {
+                throw protocolError("the first frame has no settings");
+            }
+            settings();
+        } catch (Http2Error e) {
+            throw new java.net.ProtocolException("the server does not answer with HTTP/2, which gRPC needs");
+        } catch (InterruptedException e) {
+            throw new AssertionError("the first frames are there without waiting", e);
+        }
+    }
+
+    @Override
+    public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
+        // Headers without indexing need no state that the order of streams would change.
+        var head = new FrameOutput(256);
+        Hpack.literal(head, ":method", "POST");
+        Hpack.literal(head, ":scheme", endpoint.usesTls(options.tlsByDefault()) ? "https" : "http");
+        Hpack.literal(head, ":path", "/" + method);
+        Hpack.literal(head, ":authority", endpoint.hostHeader());
+        Hpack.literal(head, "content-type", "application/grpc");
+        Hpack.literal(head, "te", "trailers");
+        metadata.forEach((name, value) -> Hpack.literal(head, name, value));
+        var stream = streams.new Stream(head, responses, options.responseBytesMax());
+        if (!streams.add(stream)) {
+            responses.fail(notSent());
+        }
+        return stream;
+    }
+
+    /** Returns whether the connection takes new calls. */
+    boolean isUsable() {
+        return streams.isUsable();
+    }
+
+    /** Takes no new calls, and closes the connection when the running ones have ended. */
+    void shutDown() {
+        streams.drain(Integer.MAX_VALUE).forEach(stream -> stream.responses.fail(notSent()));
+    }
+
+    /** Closes the connection. The reading thread then ends all calls with the error. */
+    void abort(KvorumException reason) {
+        if (abortReason == null) {
+            abortReason = reason;
+        }
+        Dialer.close(raw);
+    }
+
+    /**
+     * Reads until the connection ends, and then ends all calls. Returns the reason.
+     *
+     * @param goingAway called when the connection takes no new calls any more
+     */
+    String run(Runnable goingAway) {
+        var writer = new Thread(this::write, "kvorum-client-writer");
+        writer.setDaemon(true);
+        writer.start();
+        ping();
+        String reason = "a defect of the client";
+        try {
+            for (boolean usable = true; ; ) {
+                readFrame();
+                handleFrame();
+                if (usable && !isUsable()) {
+                    usable = false;
+                    goingAway.run();
+                }
+            }
+        } catch (IOException | Http2Error e) {
+            reason = e instanceof EOFException ? "the server has closed it" : String.valueOf(e.getMessage());
+        } finally {
+            abort(lost(reason));
+            pingTimer.cancel();
+            shutDown();
+            var status = Errors.status(Objects.requireNonNull(abortReason));
+            streams.close().forEach(stream -> stream.responses.fail(status));
+        }
+        return Objects.requireNonNull(abortReason).getMessage();
+    }
+
+    private void write() {
+        try {
+            for (var frames = streams.take(new FrameOutput(0)); frames != null; frames = streams.take(frames)) {
+                output.write(frames.array(), 0, frames.length());
+            }
+            abort(lost("it is not needed any more"));
+        } catch (IOException | InterruptedException e) {
+            abort(lost(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Sends a ping after a long silence, and closes the connection if the silence goes on. */
+    private void ping() {
+        if (options.pingInterval().isZero() || abortReason != null) {
+            return;
+        }
+        var interval = Collections.max(List.of(options.pingInterval(), PING_INTERVAL_MIN));
+        var timeout = options.pingTimeout().isZero() ? PING_TIMEOUT_DEFAULT : options.pingTimeout();
+        long heard = heardNanos;
+        var rest = interval.minusNanos(scheduler.nanos() - heard);
+        if (!rest.isNegative()) {
+            pingTimer = scheduler.schedule(rest.plusMillis(1), this::ping);
+        } else if (streams.isIdle() && !options.pingsWhenIdle()) {
+            pingTimer = scheduler.schedule(interval, this::ping);
+        } else {
+            streams.control(Frames.PING, 0, new byte[Frames.PING_BYTES]);
+            pingTimer = scheduler.schedule(timeout, () -> {
+                if (heardNanos == heard) {
+                    abort(lost("the server has not answered a ping within " + GoDuration.format(timeout)));
+                }
+                ping();
+            });
+        }
+    }
+
+    private void readFrame() throws IOException, Http2Error {
+        int first = input.readInt();
+        int length = first >>> 8;
+        if (length > Frames.DEFAULT_FRAME_BYTES_MAX) {
+            throw protocolError("a frame has " + length + " bytes");
+        }
+        type = first & 0xff;
+        flags = input.readUnsignedByte();
+        id = input.readInt() & Integer.MAX_VALUE;
+        frame.clear();
+        int start = frame.extend(length);
+        input.readFully(frame.array(), start, length);
+        heardNanos = scheduler.nanos();
+    }
+
+    private void handleFrame() throws IOException, Http2Error {
+        switch (type) {
+            case Frames.DATA -> data();
+            case Frames.HEADERS -> headers();
+            case Frames.RST_STREAM -> reset(number());
+            case Frames.SETTINGS -> settings();
+            case Frames.WINDOW_UPDATE -> streams.widen(id, number());
+            case Frames.GOAWAY -> streams.drain(number()).forEach(stream -> stream.responses.fail(notSent()));
+            case Frames.PING -> {
+                if ((flags & Frames.ACK) == 0) {
+                    streams.control(Frames.PING, Frames.ACK, Arrays.copyOf(frame.array(), frame.remaining()));
+                }
+            }
+            case Frames.PUSH_PROMISE, Frames.CONTINUATION -> throw protocolError("a frame has the type " + type);
+            default -> {
+                // Unknown frames must be ignored.
+            }
+        }
+    }
+
+    private int number() throws Http2Error {
+        if (frame.remaining() < 4) {
+            throw protocolError("a frame is too short");
+        }
+        return frame.i32() & Integer.MAX_VALUE;
+    }
+
+    /** Skips what precedes the content of a DATA or HEADERS frame, and returns the length of the content. */
+    private int content(int skipped) throws Http2Error {
+        int padding = (flags & Frames.PADDED) == 0 ? 0 : frame.remaining() == 0 ? 1 : frame.u8();
+        int length = frame.remaining() - skipped - padding;
+        if (length < 0) {
+            throw protocolError("a frame is too short");
+        }
+        frame.position(frame.position() + skipped);
+        return length;
+    }
+
+    private void settings() {
+        if ((flags & Frames.ACK) == 0) {
+            while (frame.remaining() >= Frames.SETTING_BYTES) {
+                streams.setting(frame.u16(), Integer.toUnsignedLong(frame.i32()));
+            }
+            streams.control(Frames.SETTINGS, Frames.ACK, new byte[0]);
+        }
+    }
+
+    private void data() throws Http2Error {
+        int bytes = frame.remaining();
+        int length = content(0);
+        unacknowledged += bytes;
+        if (unacknowledged >= Streams.CONNECTION_WINDOW_BYTES / 4) {
+            streams.control(Frames.WINDOW_UPDATE, 0, ByteBuffer.allocate(4).putInt(unacknowledged).array());
+            unacknowledged = 0;
+        }
+        boolean last = (flags & Frames.END_STREAM) != 0;
+        deliver(id, last, stream -> {
+            streams.received(stream, bytes);
+            stream.reader.data(frame, length);
+            if (last) {
+                stream.reader.headers(List.of(), true);
+            } else if (stream.responses.isReady()) {
+                streams.acknowledge(stream);
+            }
+        });
+    }
+
+    private void headers() throws IOException, Http2Error {
+        int streamId = id;
+        boolean last = (flags & Frames.END_STREAM) != 0;
+        var block = new FrameInput(frame.remaining());
+        block.add(frame, content((flags & Frames.PRIORITIZED) == 0 ? 0 : Frames.PRIORITY_BYTES));
+        while ((flags & Frames.END_HEADERS) == 0) {
+            readFrame();
+            if (type != Frames.CONTINUATION || id != streamId || block.remaining() > Streams.HEAD_BYTES_MAX) {
+                throw protocolError("the headers do not end");
+            }
+            block.add(frame, frame.remaining());
+        }
+        // also for a stream that was cancelled, because later headers can refer to these
+        var fields = decoder.read(block, block.remaining());
+        deliver(streamId, last, stream -> stream.reader.headers(fields, last));
+    }
+
+    private void reset(int code) {
+        deliver(id, true, stream -> {
+            throw code == Http2Error.REFUSED_STREAM
+                    ? notSent()
+                    : Errors.status(lost("the server has reset the stream with the code " + code));
+        });
+    }
+
+    /** Passes a frame to its stream. An exception ends only this stream. */
+    private void deliver(int streamId, boolean last, Consumer<Streams.Stream> action) {
+        var stream = streams.get(streamId);
+        if (stream == null) {
+            return;
+        }
+        try {
+            action.accept(stream);
+        } catch (RuntimeException e) {
+            if (streams.remove(stream, !last)) {
+                stream.responses.fail(Errors.status(e));
+            }
+            return;
+        }
+        if (last && streams.remove(stream, false)) {
+            stream.responses.complete();
+        }
+    }
+
+    private KvorumException lost(String reason) {
+        return new KvorumException(ErrorCode.CONNECTION_LOST, endpoint.text() + ": " + reason);
+    }
+
+    private RpcException notSent() {
+        return Errors.status(new KvorumException(ErrorCode.UNREACHABLE, endpoint.text() + " takes no new calls"));
+    }
+
+    private static Http2Error protocolError(String reason) {
+        return new Http2Error(Http2Error.PROTOCOL, "the server breaks the rules of HTTP/2: " + reason);
+    }
+}

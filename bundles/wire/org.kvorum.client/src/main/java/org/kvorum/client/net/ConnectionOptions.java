@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.net;
+
+import java.time.Duration;
+import java.util.List;
+import org.kvorum.tls.CertificateCheck;
+import org.kvorum.tls.ClientTlsOptions;
+import org.kvorum.tls.TlsFiles;
+import org.kvorum.tls.TlsProtocols;
+
+/**
+ * How a client connects to its endpoints.
+ *
+ * @param tls the certificates, for all endpoints that use TLS
+ * @param tlsByDefault whether endpoints without a scheme use TLS
+ * @param connectTimeout the time for one address to accept a connection, with all handshakes; zero for no limit
+ * @param pingInterval the silence after which a connection with calls is checked; zero for no checks. Less than ten
+ *     seconds counts as ten, because servers close connections that ask more often
+ * @param pingTimeout how long the answer to a check may take; zero for twenty seconds
+ * @param pingsWhenIdle whether connections without calls are checked too; etcd does not permit that by default
+ * @param responseBytesMax the largest message that is accepted
+ */
+public record ConnectionOptions(
+        ClientTlsOptions tls,
+        boolean tlsByDefault,
+        Duration connectTimeout,
+        Duration pingInterval,
+        Duration pingTimeout,
+        boolean pingsWhenIdle,
+        int responseBytesMax) {
+    /** Returns the options for TLS with these files. Names may be empty; see {@link ClientTlsOptions}. */
+    public static ClientTlsOptions tls(TlsFiles files, String serverName, boolean acceptsAll) {
+        return new ClientTlsOptions(
+                files, serverName, acceptsAll, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of());
+    }
+}

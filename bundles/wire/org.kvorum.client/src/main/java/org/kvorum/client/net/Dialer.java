@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.net;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.text.GoDuration;
+import org.kvorum.text.HostPort;
+import org.kvorum.tls.SocketTls;
+import org.slf4j.LoggerFactory;
+
+/** Opens sockets to endpoints. Its errors say what is wrong, and what to do. Thread-safe; blocks. */
+public final class Dialer {
+    private final ConnectionOptions options;
+    private final Scheduler scheduler;
+
+    /** The sockets that are being opened, by the thread that does it. */
+    private final Map<Thread, Socket> opening = new ConcurrentHashMap<>();
+
+    private @Nullable SocketTls tls;
+
+    /** What is done with a new socket, within the timeout. */
+    @FunctionalInterface
+    interface Handshake<T> {
+        /**
+         * Begins the protocol.
+         *
+         * @param socket for the data
+         * @param raw the same without TLS; closing this one never blocks
+         */
+        T run(Socket socket, Socket raw) throws IOException;
+    }
+
+    /**
+     * Creates a dialer, and reads the certificates if there are any. Each later handshake reads those that have changed.
+     *
+     * @throws IOException if one of the files is missing or not valid
+     */
+    public Dialer(ConnectionOptions options, Scheduler scheduler) throws IOException {
+        this.options = options;
+        this.scheduler = scheduler;
+        var files = options.tls().files();
+        if (!files.isAnonymous() || !files.authorities().isEmpty()) {
+            var unused = tls();
+        }
+    }
+
+    /**
+     * Checks the form of an endpoint.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    public static void check(String endpoint) {
+        var parsed = Endpoint.parse(endpoint);
+        if (!parsed.isUnix()) {
+            var unused = parsed.port();
+        }
+    }
+
+    ConnectionOptions options() {
+        return options;
+    }
+
+    Scheduler scheduler() {
+        return scheduler;
+    }
+
+    /** Loads the classes of TLS only if an endpoint needs them. */
+    private synchronized SocketTls tls() throws IOException {
+        if (tls == null) {
+            tls = new SocketTls(options.tls(), InstantSource.system());
+        }
+        return tls;
+    }
+
+    /**
+     * Returns the body of an HTTP GET request.
+     *
+     * @param path begins with a slash
+     * @param timeout for the whole request; zero for no limit
+     * @throws IOException if the endpoint cannot be reached, or does not answer with the status 200
+     */
+    public String page(String endpoint, String path, Duration timeout) throws IOException {
+        var parsed = Endpoint.parse(endpoint);
+        var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
+        var response = dial(parsed, 0, "http/1.1", timeout, (socket, raw) -> {
+            try (raw) {
+                socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            }
+        });
+        int body = response.indexOf("\r\n\r\n");
+        if (body < 0 || !response.startsWith(" 200", "HTTP/1.0".length())) {
+            throw new IOException(endpoint + path + " answers \"" + response.lines().findFirst().orElse("") + "\"");
+        }
+        return response.substring(body + 4);
+    }
+
+    /**
+     * Connects to the first address of an endpoint that works. Asks the name service each time.
+     *
+     * @param first the number of the address to begin with
+     * @param timeout for each address; zero for no limit
+     */
+    <T> T dial(Endpoint endpoint, int first, String protocol, Duration timeout, Handshake<T> handshake)
+            throws IOException {
+        var addresses = addresses(endpoint);
+        Collections.rotate(addresses, -first);
+        IOException failure = null;
+        for (var address : addresses) {
+            try {
+                return dial(endpoint, address, protocol, timeout, handshake);
+            } catch (IOException e) {
+                // An address where a server has answered tells more than one where nothing listens.
+                failure = failure == null || failure.getCause() instanceof ConnectException ? e : failure;
+            }
+        }
+        throw Objects.requireNonNull(failure);
+    }
+
+    private static List<SocketAddress> addresses(Endpoint endpoint) throws IOException {
+        var addresses = new ArrayList<SocketAddress>();
+        try {
+            if (endpoint.isUnix()) {
+                addresses.add(UnixDomainSocketAddress.of(endpoint.authority()));
+                return addresses;
+            }
+            int port = endpoint.port();
+            for (var address : InetAddress.getAllByName(endpoint.host())) {
+                addresses.add(new InetSocketAddress(address, port));
+            }
+            return addresses;
+        } catch (UnknownHostException e) {
+            throw new IOException("lookup " + endpoint.host() + ": no such host", e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private <T> T dial(
+            Endpoint endpoint, SocketAddress address, String protocol, Duration timeout, Handshake<T> handshake)
+            throws IOException {
+        boolean secure = endpoint.usesTls(options.tlsByDefault());
+        var certificates = secure ? tls() : null;
+        var raw = endpoint.isUnix() ? new UnixSocket() : new Socket(java.net.Proxy.NO_PROXY);
+        var late = new AtomicBoolean();
+        Cancellable timer = timeout.isZero()
+                ? () -> {}
+                : scheduler.schedule(timeout, () -> {
+                    late.set(true);
+                    close(raw);
+                });
+        opening.put(Thread.currentThread(), raw);
+        boolean connected = false;
+        try {
+            if (!endpoint.isUnix()) {
+                raw.setTcpNoDelay(true);
+            }
+            raw.connect(address);
+            connected = true;
+            return handshake.run(
+                    certificates == null ? raw : certificates.handshake(raw, endpoint.host(), protocol), raw);
+        } catch (IOException e) {
+            close(raw);
+            if (late.get()) {
+                throw new IOException(dialing(address) + "no answer within " + GoDuration.format(timeout), e);
+            }
+            var text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+            throw new IOException(
+                    !connected ? dialing(address) + "connect: " + text : secure ? tlsProblem(e) : plainProblem(e), e);
+        } finally {
+            timer.cancel();
+            opening.remove(Thread.currentThread());
+        }
+    }
+
+    private static String dialing(SocketAddress address) {
+        return address instanceof InetSocketAddress tcp
+                ? "dial tcp " + new HostPort(tcp.getAddress().getHostAddress(), tcp.getPort()) + ": "
+                : "dial unix " + address + ": ";
+    }
+
+    private static String plainProblem(IOException failure) {
+        return (failure instanceof java.net.ProtocolException
+                        ? failure.getMessage()
+                        : "the server has closed the connection without an answer")
+                + "; if it uses TLS, the endpoint must begin with https://";
+    }
+
+    private String tlsProblem(IOException failure) {
+        var reason = SocketTls.reason(failure);
+        if (reason.contains("unknown authority")) {
+            return reason + "; give the client the certificate of the cluster's authority";
+        }
+        if (reason.startsWith("remote error") && reason.contains("certificate")) {
+            return reason + (options.tls().files().isAnonymous()
+                    ? "; the server wants a certificate of the client"
+                    : "; the server has refused the certificate of the client");
+        }
+        if (reason.contains("tls: ") || failure instanceof java.net.ProtocolException) {
+            return reason;
+        }
+        // A server that refuses a certificate may close the connection before its alert is read.
+        return failure instanceof SSLException && !(failure.getCause() instanceof SocketException)
+                ? "the server does not answer with TLS; if it has none, the endpoint must begin with http://"
+                : "the server has closed the connection during the handshake of TLS; check the scheme of the"
+                        + " endpoint, and the certificate of the client";
+    }
+
+    /** Closes the socket that a thread is opening. */
+    void abort(Thread thread) {
+        Optional.ofNullable(opening.get(thread)).ifPresent(Dialer::close);
+    }
+
+    static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LoggerFactory.getLogger(Dialer.class).debug("a socket did not close", e);
+        }
+    }
+}

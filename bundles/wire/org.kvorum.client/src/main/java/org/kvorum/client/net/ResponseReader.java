@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.net;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameInput;
+import org.kvorum.frames.HeaderField;
+
+/**
+ * The responses of one gRPC call, from the frames of its stream. Only the thread that reads the connection uses it. A
+ * method that throws {@link RpcException} ends the call.
+ */
+final class ResponseReader {
+    private static final int PREFIX_BYTES = 5;
+
+    private final ResponseStream responses;
+    private final int messageBytesMax;
+    private final byte[] prefix = new byte[PREFIX_BYTES];
+
+    /** The prefix, or the message that is being received. */
+    private byte[] target = prefix;
+
+    private int filled;
+    private boolean begun;
+
+    ResponseReader(ResponseStream responses, int messageBytesMax) {
+        this.responses = responses;
+        this.messageBytesMax = messageBytesMax;
+    }
+
+    /** Takes the headers or, if they end the stream, the trailers. Returns normally if there is no error so far. */
+    void headers(List<HeaderField> fields, boolean last) {
+        var values = new HashMap<String, String>();
+        fields.forEach(field -> values.put(field.name(), field.value()));
+        var status = values.get("grpc-status");
+        if (!begun && status == null) {
+            checkHead(values.getOrDefault(":status", ""), values.getOrDefault("content-type", ""));
+        }
+        begun = true;
+        if (last && !"0".equals(status)) {
+            throw status != null && status.matches("\\d{1,2}")
+                    ? new RpcException(
+                            StatusCode.of(Integer.parseInt(status)), decode(values.getOrDefault("grpc-message", "")))
+                    : new RpcException(StatusCode.INTERNAL, "the server has ended the call without a status");
+        }
+        if (last && (filled > 0 || target != prefix)) {
+            throw new RpcException(StatusCode.INTERNAL, "the server has ended the call within a message");
+        }
+    }
+
+    /** Refuses an answer that is not gRPC, for example that of a proxy, with the codes that gRPC defines for it. */
+    private static void checkHead(String status, String type) {
+        if (!status.equals("200") || !type.startsWith("application/grpc")) {
+            throw new RpcException(
+                    switch (status) {
+                        case "401" -> StatusCode.UNAUTHENTICATED;
+                        case "403" -> StatusCode.PERMISSION_DENIED;
+                        case "404" -> StatusCode.UNIMPLEMENTED;
+                        case "429", "502", "503", "504" -> StatusCode.UNAVAILABLE;
+                        default -> StatusCode.UNKNOWN;
+                    },
+                    "the server does not answer with gRPC, but with the HTTP status " + status + " and the type \""
+                            + type + "\"");
+        }
+    }
+
+    private static String decode(String text) {
+        var bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) == '%'
+                    && i + 2 < text.length()
+                    && HexFormat.isHexDigit(text.charAt(i + 1))
+                    && HexFormat.isHexDigit(text.charAt(i + 2))) {
+                bytes.write(HexFormat.fromHexDigits(text, i + 1, i + 3));
+                i += 2;
+            } else {
+                bytes.write(text.charAt(i));
+            }
+        }
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Takes the next {@code length} bytes of the input, and passes on each message that they complete. */
+    void data(FrameInput in, int length) {
+        if (!begun) {
+            throw new RpcException(StatusCode.INTERNAL, "the server has sent data before its headers");
+        }
+        for (int rest = length; rest > 0 || filled == target.length; ) {
+            int count = Math.min(rest, target.length - filled);
+            in.read(target, filled, count);
+            filled += count;
+            rest -= count;
+            if (filled == target.length) {
+                var full = target;
+                filled = 0;
+                target = full == prefix ? allocate() : prefix;
+                if (full != prefix) {
+                    responses.send(Bytes.wrap(full));
+                }
+            }
+        }
+    }
+
+    private byte[] allocate() {
+        long length = Integer.toUnsignedLong(ByteBuffer.wrap(prefix).getInt(1));
+        if (prefix[0] != 0) {
+            throw new RpcException(StatusCode.INTERNAL, "the server has sent a compressed message");
+        }
+        if (length > messageBytesMax) {
+            throw new RpcException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "grpc: received message larger than max (" + length + " vs. " + messageBytesMax + ")");
+        }
+        try {
+            return new byte[(int) length];
+        } catch (OutOfMemoryError e) {
+            throw new RpcException(
+                    StatusCode.RESOURCE_EXHAUSTED, "the heap has no room for a response of " + length + " bytes");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.recipe;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.kvorum.api.client.Condition;
+import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.env.Futures;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+
+/** Changes a value without losing the concurrent change of another client. */
+public final class CompareAndSet {
+    private CompareAndSet() {}
+
+    /** Changes a value that is UTF-8 text; see {@link #update(KeyValue, Bytes, Function)}. */
+    public static CompletableFuture<String> update(KeyValue keys, String key, Function<Optional<String>, String> change) {
+        return update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8))))
+                .thenApply(Bytes::toStringUtf8);
+    }
+
+    /**
+     * Reads a key, and writes the changed value if the key is still the same. Otherwise begins again. The key keeps its
+     * lease.
+     *
+     * @param change returns the new value for the present one, which is empty if the key does not exist; may be called
+     *     several times
+     * @return the value that was written. If it fails with an error that {@linkplain KvorumException#isIndeterminate() is
+     *     indeterminate}, the change was made once or not at all
+     */
+    public static CompletableFuture<Bytes> update(KeyValue keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
+        var result = new CompletableFuture<Bytes>();
+        attempt(keys, key, change, keys.get(key), result);
+        return result;
+    }
+
+    private static void attempt(
+            KeyValue keys,
+            Bytes key,
+            Function<Optional<Bytes>, Bytes> change,
+            CompletableFuture<Optional<Entry>> read,
+            CompletableFuture<Bytes> result) {
+        var unused = read.thenCompose(old -> {
+                    var value = change.apply(old.map(Entry::value));
+                    long revision = old.map(Entry::modRevision).orElse(0L);
+                    var txn = Txn.when(Condition.number(key, Condition.Target.MOD_REVISION, Condition.Relation.EQUAL, revision))
+                            .then(Put.of(key, value).lease(old.map(Entry::lease).orElse(0L)))
+                            .otherwise(Get.of(KeyRange.single(key)));
+                    return keys.txn(txn).thenAccept(done -> {
+                        if (done.succeeded()) {
+                            result.complete(value);
+                        } else if (!result.isDone()) {
+                            attempt(keys, key, change, CompletableFuture.completedFuture(done.entries(0).stream().findFirst()), result);
+                        }
+                    });
+                })
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(Futures.unwrap(failure));
+                    }
+                });
+    }
+}

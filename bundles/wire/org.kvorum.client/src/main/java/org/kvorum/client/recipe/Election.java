@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.recipe;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.GetResult;
+import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnResult;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.spi.LockQueue;
+
+/**
+ * An election of one leader among several clients. It is a lock whose key has a value, so
+ * {@code etcdctl elect} and Go's {@code concurrency.Election} take part in it too.
+ */
+public final class Election {
+    private final Client client;
+    private final Bytes name;
+
+    /** Creates the object for an election; makes no request. */
+    public Election(Client client, String name) {
+        this.client = client;
+        this.name = Bytes.utf8(name);
+    }
+
+    /**
+     * Completes when this client leads. Close the result to resign; cancel the future to withdraw. Stop acting as the
+     * leader when {@link HeldLock#lost()} completes, and guard writes with {@link HeldLock#isHeld()}.
+     *
+     * @param value what others learn about the leader, such as its address
+     * @param ttl how long there is no new leader after this process dies
+     */
+    public CompletableFuture<HeldLock> campaign(String value, Duration ttl) {
+        return client.locks().lock(name, Bytes.utf8(value), ttl);
+    }
+
+    /** Changes the value of the leader without a new election. Completes with {@code false} if it leads no longer. */
+    public CompletableFuture<Boolean> proclaim(HeldLock leadership, String value) {
+        var put = Put.of(leadership.key(), Bytes.utf8(value)).lease(leadership.lease());
+        return client.keyValue().txn(Txn.when(leadership.isHeld()).then(put)).thenApply(TxnResult::succeeded);
+    }
+
+    /** Completes with the entry of the leader; empty if there is no candidate. */
+    public CompletableFuture<Optional<Entry>> leader() {
+        return client.keyValue().get(LockQueue.first(name)).thenApply(GetResult::first);
+    }
+
+    /**
+     * Reports the present leader if there is one, and then each new leader, each new value, and when there is none any
+     * more. Completes with a cache of the candidates; close it to stop.
+     */
+    public CompletableFuture<PrefixCache> observe(Consumer<Optional<Entry>> observer) {
+        var reported = new AtomicReference<Optional<Entry>>(Optional.empty());
+        return PrefixCache.open(client, LockQueue.keys(name), candidates -> (revision, events) -> {
+            var leader = candidates.entries().stream().min(Comparator.comparingLong(Entry::createRevision));
+            if (!leader.equals(reported.getAndSet(leader))) {
+                observer.accept(leader);
+            }
+        });
+    }
+}

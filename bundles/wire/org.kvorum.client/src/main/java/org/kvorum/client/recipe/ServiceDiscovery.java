@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.recipe;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kvorum.api.client.Client;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+import org.kvorum.text.JsonString;
+
+/**
+ * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
+ * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is no JSON object counts as
+ * the address itself.
+ */
+public final class ServiceDiscovery implements AutoCloseable {
+    /** Go writes this field before the metadata, which could have one of the same name. */
+    private static final Pattern ADDRESS = Pattern.compile("\"Addr\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
+
+    private final PrefixCache instances;
+
+    private ServiceDiscovery(PrefixCache instances) {
+        this.instances = instances;
+    }
+
+    /**
+     * Announces an instance of a service, until the result is closed or this process dies.
+     *
+     * @param ttl how long others still find the address after this process dies
+     */
+    public static CompletableFuture<Registration> register(Client client, String service, String address, Duration ttl) {
+        var value = "{\"Op\":0,\"Addr\":" + JsonString.quote(address) + ",\"Metadata\":null}";
+        return Registration.open(client, service + "/" + address, value, ttl);
+    }
+
+    /** Begins to follow the instances of a service. Completes when it knows the present ones. */
+    public static CompletableFuture<ServiceDiscovery> open(Client client, String service) {
+        return open(client, service, addresses -> {});
+    }
+
+    /**
+     * Begins to follow the instances of a service. Completes when it knows the present ones.
+     *
+     * @param listener receives all addresses after each change, and at the beginning if there are any
+     */
+    public static CompletableFuture<ServiceDiscovery> open(Client client, String service, Consumer<List<String>> listener) {
+        return PrefixCache.open(
+                        client,
+                        KeyRange.prefix(Bytes.utf8(service + "/")),
+                        cache -> (revision, events) -> listener.accept(addresses(cache)))
+                .thenApply(ServiceDiscovery::new);
+    }
+
+    /** Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
+    public List<String> addresses() {
+        return addresses(instances);
+    }
+
+    private static List<String> addresses(PrefixCache cache) {
+        return cache.entries().stream()
+                .map(entry -> address(entry.text().strip()))
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    private static String address(String value) {
+        var field = ADDRESS.matcher(value);
+        if (!value.startsWith("{")) {
+            return value;
+        }
+        return !field.find() ? "" : ESCAPE.matcher(field.group(1))
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null ? escape.group(2) : Character.toString(Integer.parseInt(escape.group(1), 16))));
+    }
+
+    /** Stops following. */
+    @Override
+    public void close() {
+        instances.close();
+    }
+}

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Common uses of the store, for any {@code org.kvorum.api.client.Client}: {@link ServiceDiscovery}, {@link Election},
+ * {@link PrefixCache}, {@link Registration} and {@link CompareAndSet}. Locks are a service of the client itself. They
+ * use the same keys and values as etcd's Go client, so both work together. Thread-safe; nothing blocks.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.client.recipe;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+
+/** One stream to one member. It keeps its requests until it has a channel and a token. Thread-safe. */
+final class Attempt implements RequestStream, ResponseStream {
+    private final ChannelSource channels;
+    private final Tokens tokens;
+    private final ResponseStream responses;
+
+    /** Orders the requests. The fields below belong to it. */
+    private final Executor serial = new SerialExecutor(Runnable::run);
+
+    private final List<Consumer<RequestStream>> buffered = new ArrayList<>(2);
+    private @Nullable RequestStream requests;
+
+    private volatile CompletableFuture<RpcChannel> channel = new CompletableFuture<>();
+    private volatile CompletableFuture<String> token = CompletableFuture.completedFuture("");
+
+    /** Guarded by this. */
+    private boolean sent;
+
+    private boolean cancelled;
+
+    Attempt(ChannelSource channels, Tokens tokens, ResponseStream responses) {
+        this.channels = channels;
+        this.tokens = tokens;
+        this.responses = responses;
+    }
+
+    Attempt start(Method method, Map<String, String> metadata) {
+        channel = channels.pick();
+        var unused = channel.thenCompose(connected -> {
+                    if (!method.equals(Method.AUTHENTICATE)) {
+                        token = tokens.token();
+                    }
+                    return token;
+                })
+                .whenComplete((text, failure) -> {
+                    if (failure == null) {
+                        serial.execute(() -> open(method, text.isEmpty() ? metadata : with(metadata, "token", text)));
+                    } else if (!channel.isCancelled()) {
+                        responses.fail(Errors.status(Errors.isRetryable(failure) ? loginFailure(failure) : failure));
+                    }
+                });
+        return this;
+    }
+
+    /** The outcome of the login may be unknown, but the request itself was not sent. */
+    private static KvorumException loginFailure(Throwable failure) {
+        return new KvorumException(ErrorCode.UNREACHABLE, "the login has failed: " + Errors.of(failure).getMessage());
+    }
+
+    static Map<String, String> with(Map<String, String> metadata, String name, String value) {
+        var all = new HashMap<>(metadata);
+        all.put(name, value);
+        return all;
+    }
+
+    private void open(Method method, Map<String, String> metadata) {
+        synchronized (this) {
+            if (cancelled) {
+                return;
+            }
+            sent = true;
+        }
+        var opened = channel.join().open(method.path(), metadata, this);
+        requests = opened;
+        buffered.forEach(request -> request.accept(opened));
+        buffered.clear();
+    }
+
+    private void request(Consumer<RequestStream> request) {
+        serial.execute(() -> {
+            if (requests == null) {
+                buffered.add(request);
+            } else {
+                request.accept(requests);
+            }
+        });
+    }
+
+    /** Ends the attempt. Returns whether it may have reached a member; if not, it never will. */
+    boolean cancel() {
+        boolean reached;
+        synchronized (this) {
+            cancelled = true;
+            reached = sent;
+        }
+        channel.cancel(false);
+        request(RequestStream::cancelled);
+        return reached;
+    }
+
+    /** Makes the next attempts prefer another member. */
+    void avoidMember() {
+        var unused = channel.thenAccept(channels::avoid);
+    }
+
+    /** Learns from an error. Returns whether the member has refused the token, so that the next attempt logs in. */
+    boolean refused(RpcException error) {
+        if (error.code() == StatusCode.UNAVAILABLE || error.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text())) {
+            avoidMember();
+        }
+        boolean stale = tokens.isStale(error.text());
+        if (stale) {
+            tokens.forget(token);
+        }
+        return stale;
+    }
+
+    @Override
+    public void next(Bytes request) {
+        request(stream -> stream.next(request));
+    }
+
+    @Override
+    public void halfClosed() {
+        request(RequestStream::halfClosed);
+    }
+
+    @Override
+    public void cancelled() {
+        var unused = cancel();
+    }
+
+    @Override
+    public void ready() {
+        request(RequestStream::ready);
+    }
+
+    @Override
+    public boolean isReady() {
+        return responses.isReady();
+    }
+
+    @Override
+    public void send(Bytes response) {
+        responses.send(response);
+    }
+
+    @Override
+    public void complete() {
+        responses.complete();
+    }
+
+    @Override
+    public void fail(RpcException error) {
+        var unused = refused(error);
+        responses.fail(error);
+    }
+}

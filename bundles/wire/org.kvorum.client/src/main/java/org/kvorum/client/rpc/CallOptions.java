@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.kvorum.api.client.KvorumException;
+
+/**
+ * The options of a unary call.
+ *
+ * @param timeout the time for the whole call, with connecting, login and repetitions; zero for no limit
+ * @param metadata further values by lower-case name
+ * @param idempotent whether the call may be repeated after an unknown outcome, although its method can write
+ * @param attempts hears of each attempt that fails, also of the last one
+ */
+public record CallOptions(
+        Duration timeout, Map<String, String> metadata, boolean idempotent, Consumer<KvorumException> attempts) {
+    /** The metadata with which a member that knows no leader refuses a call at once, and ends a stream. */
+    public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
+
+    /** Returns options with only a timeout; zero for no limit. */
+    public static CallOptions within(Duration timeout) {
+        return new CallOptions(timeout, Map.of(), false, failure -> {});
+    }
+
+    /** Returns these options with other metadata. */
+    public CallOptions with(Map<String, String> otherMetadata) {
+        return new CallOptions(timeout, otherMetadata, idempotent, attempts);
+    }
+
+    /** Returns these options for a request that does no harm if it is executed twice, or for one that may. */
+    public CallOptions idempotent(boolean harmless) {
+        return new CallOptions(timeout, metadata, harmless, attempts);
+    }
+
+    /** Returns these options with a listener for failed attempts. */
+    public CallOptions onFailure(Consumer<KvorumException> listener) {
+        return new CallOptions(timeout, metadata, idempotent, listener);
+    }
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+/**
+ * Who a client is. A client that is known by its certificate needs none.
+ *
+ * @param user the name of the user who logs in; empty for no login
+ * @param password the password of this user
+ * @param token a token that is used instead of a login, and cannot be renewed; may be empty
+ */
+public record Credentials(String user, String password, String token) {
+    /** No login and no token. */
+    public static final Credentials NONE = new Credentials("", "", "");
+
+    /** Returns the name of the user, and no secret. */
+    @Override
+    public String toString() {
+        return "Credentials[" + user + "]";
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.WireFormatException;
+
+/** Converts and inspects the failures of calls. */
+public final class Errors {
+    private Errors() {}
+
+    /** Returns whether a future has failed with this error. */
+    public static boolean is(Throwable failure, ErrorCode code) {
+        return Futures.unwrap(failure) instanceof KvorumException error && error.code() == code;
+    }
+
+    /** Returns whether a future has failed with an error that may pass. */
+    public static boolean isRetryable(Throwable failure) {
+        return Futures.unwrap(failure) instanceof KvorumException error && error.isRetryable();
+    }
+
+    /** Returns the failure of a future or of a stream as an error of the client. */
+    public static KvorumException of(Throwable failure) {
+        var cause = Futures.unwrap(failure);
+        if (cause instanceof KvorumException known) {
+            return known;
+        }
+        if (cause instanceof RpcException status) {
+            return new KvorumException(status.code(), status.text());
+        }
+        return new KvorumException(StatusCode.INTERNAL, cause instanceof WireFormatException
+                ? "the response is malformed: " + cause.getMessage()
+                : cause.toString());
+    }
+
+    /** Returns the failure of a future as the status of a gRPC call. */
+    public static RpcException status(Throwable failure) {
+        var error = of(failure);
+        return new RpcException(error.status(), error.getMessage());
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import static org.kvorum.bytes.WireReader.BYTES;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Entry;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.WireReader;
+
+/** Reads the parts that many of etcd's messages have. All methods throw {@link WireFormatException} for bad input. */
+public final class Messages {
+    private Messages() {}
+
+    /** Returns the revision in the header of a response. */
+    public static long revision(Bytes response) {
+        return WireReader.findNumber(3, WireReader.findMessageOrEmpty(1, response));
+    }
+
+    /** Returns all values of a repeated field of messages, strings or bytes. */
+    public static List<Bytes> repeated(int field, Bytes message) {
+        var values = new ArrayList<Bytes>();
+        for (var in = new WireReader(message); in.next(); ) {
+            if (in.tag() == BYTES + field) {
+                values.add(in.bytes());
+            } else {
+                in.skip();
+            }
+        }
+        return values;
+    }
+
+    /** Decodes a {@code mvccpb.KeyValue}. */
+    public static Entry entry(Bytes encoded) {
+        var pair = org.kvorum.command.KeyValue.decode(encoded);
+        return new Entry(
+                pair.key(), pair.value(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+    }
+
+    /** Decodes a {@code mvccpb.KeyValue} that may be missing. */
+    public static Optional<Entry> optionalEntry(@Nullable Bytes encoded) {
+        return encoded == null ? Optional.empty() : Optional.of(entry(encoded));
+    }
+
+    /** Encodes an entry as a {@code mvccpb.KeyValue}. */
+    public static Bytes encode(Entry entry) {
+        return new org.kvorum.command.KeyValue(
+                        entry.key(),
+                        entry.createRevision(),
+                        entry.modRevision(),
+                        entry.version(),
+                        entry.value(),
+                        entry.lease())
+                .encode();
+    }
+}

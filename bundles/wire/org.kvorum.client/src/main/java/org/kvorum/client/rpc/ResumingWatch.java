@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.command.KeyRange;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * A watch that survives its stream: it continues on another one with the next revision, so nothing is missed and
+ * nothing is repeated. It never ends without telling its listener. Each watch has its own stream, so a slow listener
+ * delays no other one. Thread-safe.
+ */
+public final class ResumingWatch implements AutoCloseable {
+    /** If more than this waits for the listener, the server has to wait. */
+    private static final long QUEUED_BYTES_MAX = 1 << 20;
+
+    private static final long MESSAGE_OVERHEAD_BYTES = 64;
+
+    /** The fields of a {@code WatchCreateRequest} that this class sets. */
+    private static final int START_REVISION = 3, FRAGMENT = 8;
+
+    private final WatchSource source;
+    private final Bytes request;
+    private final Listener listener;
+
+    /** Orders all events, and calls the listener. The fields that are not volatile belong to it. */
+    private final SerialExecutor serial;
+
+    private volatile boolean over;
+    private @Nullable Call call;
+    private long next;
+    private long clusterId;
+    private boolean created;
+    private int failures;
+
+    /** Receives what happens to a watch, one call at a time. */
+    @ConsumerType
+    public interface Listener {
+        /**
+         * Receives a message. The watch is {@code created} only once. A message that is {@code canceled} is the last
+         * call.
+         */
+        void received(WatchResponse response);
+
+        /** Called as the last call if the watch cannot continue, and the server has not canceled it. */
+        void ended(KvorumException reason);
+
+        /**
+         * Returns whether the listener can take more. After {@code false}, the server is slowed down until
+         * {@link ResumingWatch#ready()} is called. Called on any thread.
+         */
+        default boolean isReady() {
+            return true;
+        }
+    }
+
+    /**
+     * Creates a watch, which {@link #start()} starts.
+     *
+     * @param request an encoded {@code WatchCreateRequest}; see {@link #request}
+     * @param serial calls the listener, which may block if the threads of this executor may
+     */
+    public ResumingWatch(WatchSource source, Bytes request, SerialExecutor serial, Listener listener) {
+        this.source = source;
+        this.request = request;
+        this.serial = serial;
+        this.listener = listener;
+        this.next = WireReader.findNumber(START_REVISION, request);
+    }
+
+    /** Returns a {@code WatchCreateRequest} for the keys. Further fields can be added. */
+    public static WireWriter request(KeyRange keys, long startRevision) {
+        return new WireWriter(64).bytes(1, keys.key()).bytes(2, keys.rangeEnd()).varint(START_REVISION, startRevision);
+    }
+
+    /** Returns the encoded {@code WatchCreateRequest} for one interval, with the options of a request. */
+    public static Bytes request(KeyRange keys, org.kvorum.api.client.WatchRequest options) {
+        // With progress notifications, a quiet watch does not fall behind a compaction.
+        var request = request(keys, options.startRevision()).bool(4, true).bool(6, options.previous());
+        if (!options.puts()) {
+            request.varintPresent(5, 0);
+        }
+        if (!options.deletes()) {
+            request.varintPresent(5, 1);
+        }
+        return request.toBytes();
+    }
+
+    /** Opens the first stream. Returns this watch. */
+    public ResumingWatch start() {
+        serial.execute(this::open);
+        return this;
+    }
+
+    /** Asks the server for a message with the revision up to which all changes were reported. */
+    public void requestProgress() {
+        request(stream -> stream.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes()));
+    }
+
+    /** Tells that the listener is ready again. */
+    public void ready() {
+        request(RequestStream::ready);
+    }
+
+    /** Stops the watch. No new call of the listener begins. */
+    @Override
+    public void close() {
+        over = true;
+        request(RequestStream::cancelled);
+    }
+
+    private void request(Consumer<RequestStream> action) {
+        serial.execute(() -> {
+            if (call != null && call.requests != null) {
+                action.accept(call.requests);
+            }
+        });
+    }
+
+    private void open() {
+        if (over) {
+            return;
+        }
+        // If a field occurs twice, the last value counts. Without fragments, each message has whole revisions.
+        var create = new WireWriter(request.length() + 16)
+                .raw(request)
+                .varintPresent(START_REVISION, next)
+                .varintPresent(FRAGMENT, 0);
+        var opened = new Call();
+        call = opened;
+        opened.requests = source.open(opened);
+        opened.requests.next(new WireWriter(create.length() + 8).bytesPresent(1, create.toBytes()).toBytes());
+    }
+
+    private void received(Call from, WatchResponse response) {
+        if (clusterId != 0 && response.clusterId() != 0 && response.clusterId() != clusterId) {
+            close();
+            listener.ended(new KvorumException(
+                    StatusCode.FAILED_PRECONDITION,
+                    "the watch cannot continue, because its endpoint now belongs to another cluster; read the keys again"));
+            return;
+        }
+        clusterId = response.clusterId() == 0 ? clusterId : response.clusterId();
+        if (response.canceled()) {
+            if (!retry(from, new RpcException(StatusCode.CANCELED, response.cancelReason()))) {
+                listener.received(response);
+            }
+            return;
+        }
+        var events = response.events();
+        if (!events.isEmpty()) {
+            next = events.get(events.size() - 1).entry().modRevision() + 1;
+        } else if (!response.created() || next == 0) {
+            next = Math.max(next, response.revision() + 1);
+        }
+        failures = 0;
+        if (!response.created() || !created) {
+            created = true;
+            listener.received(response);
+        }
+    }
+
+    /** Leaves a stream. Returns whether another one follows. */
+    private boolean retry(Call ended, RpcException reason) {
+        var requests = Objects.requireNonNull(ended.requests);
+        requests.cancelled();
+        call = null;
+        boolean again = source.retry(requests, reason, failures++, () -> serial.execute(this::open));
+        if (!again) {
+            over = true;
+        }
+        return again;
+    }
+
+    /** One stream. What it receives after the watch has left it is ignored. */
+    private final class Call implements ResponseStream {
+        private final AtomicLong queuedBytes = new AtomicLong();
+        private @Nullable RequestStream requests;
+
+        @Override
+        public boolean isReady() {
+            return queuedBytes.get() < QUEUED_BYTES_MAX && listener.isReady();
+        }
+
+        @Override
+        public void send(Bytes message) {
+            long bytes = message.length() + MESSAGE_OVERHEAD_BYTES;
+            queuedBytes.addAndGet(bytes);
+            whileCurrent(() -> {
+                long left = queuedBytes.addAndGet(-bytes);
+                if (left < QUEUED_BYTES_MAX && left + bytes >= QUEUED_BYTES_MAX && requests != null) {
+                    requests.ready();
+                }
+                WatchResponse response;
+                try {
+                    response = WatchResponse.decode(message);
+                } catch (WireFormatException e) {
+                    close();
+                    listener.ended(Errors.of(e));
+                    return;
+                }
+                received(this, response);
+            });
+        }
+
+        @Override
+        public void complete() {
+            fail(new RpcException(StatusCode.UNAVAILABLE, "the server has ended the stream"));
+        }
+
+        @Override
+        public void fail(RpcException reason) {
+            whileCurrent(() -> {
+                if (!retry(this, reason)) {
+                    listener.ended(Errors.of(reason));
+                }
+            });
+        }
+
+        private void whileCurrent(Runnable task) {
+            serial.execute(() -> {
+                if (call == this && !over) {
+                    task.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+
+/**
+ * Calls the methods of a cluster as one user. It logs in, and again when the token is refused. Calls wait for a
+ * connection.
+ *
+ * <p>A unary call is repeated, at another member if there is one, only when that is safe: if it was not sent, if the
+ * member has refused it before the log, or if it is idempotent.
+ */
+public final class RpcClient {
+    private static final Duration WATCH_PAUSE_MAX = Duration.ofSeconds(1);
+
+    private final ChannelSource channels;
+    private final Scheduler scheduler;
+    private final Tokens tokens;
+
+    /** Creates a client. The caller closes the channels and the scheduler. */
+    public RpcClient(ChannelSource channels, Credentials credentials, Scheduler scheduler) {
+        this.channels = channels;
+        this.scheduler = scheduler;
+        this.tokens = new Tokens(credentials, this);
+    }
+
+    /** Returns the scheduler. */
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    /**
+     * Makes a unary call, or a call of a stream with one request and one response. Cancelling the future cancels the
+     * call.
+     *
+     * @return the response. Fails with a {@link KvorumException}: the error of the server; after the timeout,
+     *     {@link ErrorCode#DEADLINE_EXCEEDED} if a member has the request, {@link ErrorCode#UNREACHABLE} with the reason
+     *     if none could be reached, or else the error of the last attempt
+     */
+    public CompletableFuture<Bytes> call(Method method, Bytes request, CallOptions options) {
+        return callAfter(CompletableFuture.completedFuture(null), method, request, options);
+    }
+
+    /** Makes a call when a future is done. The timeout includes the wait for it. */
+    public CompletableFuture<Bytes> callAfter(
+            CompletableFuture<?> first, Method method, Bytes request, CallOptions options) {
+        return new UnaryCall(channels, tokens, scheduler, method, request, options).start(first);
+    }
+
+    /** Opens a stream, as {@link RpcChannel#open} does. It is never repeated, and has no deadline. */
+    public RequestStream open(Method method, Map<String, String> metadata, ResponseStream responses) {
+        return new Attempt(channels, tokens, responses).start(method, metadata);
+    }
+
+    /** Completes with the client URLs of all voting members, sorted. */
+    public CompletableFuture<List<String>> clientUrls(CallOptions options) {
+        // linearizable, because a member that is cut off may know an old cluster
+        return call(Method.MEMBER_LIST, new WireWriter(2).bool(1, true).toBytes(), options)
+                .thenApply(response -> Messages.repeated(2, response).stream()
+                        .filter(member -> WireReader.findNumber(5, member) == 0)
+                        .flatMap(member -> Messages.repeated(4, member).stream())
+                        .map(Bytes::toStringUtf8)
+                        .sorted()
+                        .toList());
+    }
+
+    /**
+     * Returns the streams for watches. A watch continues, at another member if there is one, after a lost connection, a
+     * lost leader or a refused token.
+     *
+     * @param metadata usually {@link CallOptions#REQUIRE_LEADER}; without it, a watch stays silent at a member that is
+     *     cut off
+     */
+    public WatchSource watches(Map<String, String> metadata) {
+        return new WatchSource() {
+            @Override
+            public RequestStream open(ResponseStream responses) {
+                return RpcClient.this.open(Method.WATCH, metadata, responses);
+            }
+
+            @Override
+            public boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen) {
+                boolean passes = ((Attempt) ended).refused(reason)
+                        || reason.code() == StatusCode.UNAVAILABLE
+                        || reason.code() == StatusCode.INTERNAL
+                        || (reason.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text()) && channels.size() > 1);
+                if (passes) {
+                    scheduler.schedule(scheduler.backoff(failures, WATCH_PAUSE_MAX), reopen);
+                }
+                return passes;
+            }
+        };
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Ticker;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** The time, the randomness and the threads of a client. Thread-safe. */
+@ConsumerType
+public interface Scheduler extends Executor, Ticker, AutoCloseable {
+    /** Returns a scheduler with the clock of the system. It starts daemon threads when they are needed. */
+    static Scheduler system() {
+        return new SystemScheduler();
+    }
+
+    /** Returns a scheduler that runs all tasks on a loop, so they must not block. Closing it leaves the loop open. */
+    static Scheduler of(Environment environment, EventLoop loop) {
+        return new LoopScheduler(environment, loop);
+    }
+
+    /** Runs a task with code of the application, in no particular order. */
+    @Override
+    void execute(Runnable task);
+
+    /** Runs a task after the delay. It must not block. */
+    Cancellable schedule(Duration delay, Runnable task);
+
+    /** Returns the source of randomness. */
+    RandomGenerator random();
+
+    /**
+     * Returns the pause after a failed attempt. It begins at 10 ms and doubles up to a limit. It has a random part, so
+     * that clients do not try again together.
+     *
+     * @param failures how many attempts have failed before this one
+     */
+    default Duration backoff(int failures, Duration longest) {
+        long nanos = Math.min(10_000_000L << Math.min(failures, 20), longest.toNanos());
+        return Duration.ofNanos(nanos / 2 + random().nextLong(nanos / 2 + 1));
+    }
+
+    /** Drops the tasks that are scheduled for later, and lets the threads end. Does not wait. */
+    @Override
+    void close();
+}

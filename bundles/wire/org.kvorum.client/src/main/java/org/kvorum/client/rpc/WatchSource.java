@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.rpc;
+
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.rpc.RpcException;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** Opens streams of the method {@code Watch} for a {@link ResumingWatch}. Thread-safe; never blocks. */
+@ConsumerType
+public interface WatchSource {
+    /** Opens a stream, as {@link RpcChannel#open} does. */
+    RequestStream open(ResponseStream responses);
+
+    /**
+     * Decides whether a watch continues after its stream has failed, or after the server has canceled it.
+     *
+     * @param ended the stream, as {@link #open} has returned it
+     * @param reason the error; for a canceled watch, the code is Canceled, and the text is the server's reason
+     * @param failures how many streams have failed before this one, since the watch was last created
+     * @param reopen must run later if the answer is {@code true}
+     */
+    boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen);
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.spi;
+
+import java.util.List;
+import java.util.Map;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.Leases;
+import org.kvorum.api.client.Locks;
+import org.kvorum.api.client.Watch;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+
+/** Registers a client in an OSGi framework. */
+public final class ClientServices {
+    private ClientServices() {}
+
+    /** Registers the client and each of its services. The caller unregisters them, and then closes the client. */
+    public static List<ServiceRegistration<?>> register(BundleContext context, Client client, Map<String, Object> properties) {
+        var dictionary = FrameworkUtil.asDictionary(properties);
+        return List.of(
+                context.registerService(KeyValue.class, client.keyValue(), dictionary),
+                context.registerService(Watch.class, client.watch(), dictionary),
+                context.registerService(Leases.class, client.leases(), dictionary),
+                context.registerService(Locks.class, client.locks(), dictionary),
+                context.registerService(Client.class, new Shared(client.keyValue(), client.watch(), client.leases(), client.locks()), dictionary));
+    }
+
+    /** The client as a service, which none of its users may close for the others. */
+    private record Shared(KeyValue keyValue, Watch watch, Leases leases, Locks locks) implements Client {
+        @Override
+        public void close() {
+            // The owner closes it.
+        }
+    }
+}

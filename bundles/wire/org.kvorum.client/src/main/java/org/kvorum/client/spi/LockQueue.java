@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.spi;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Condition;
+import org.kvorum.api.client.Delete;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.client.WatchRequest;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.ResumingWatch;
+import org.kvorum.client.rpc.SerialExecutor;
+import org.kvorum.client.rpc.WatchResponse;
+import org.kvorum.client.rpc.WatchSource;
+import org.kvorum.command.KeyRange;
+
+/**
+ * etcd's queue for locks and elections, which Go's package {@code concurrency} and etcdctl use too. Each contender
+ * creates a key below the name, attached to its lease. The oldest key holds the lock or leads. No request is repeated
+ * here; futures fail with a {@link KvorumException}.
+ */
+public final class LockQueue {
+    private final KeyValue keyValue;
+    private final WatchSource watches;
+    private final Executor threads;
+
+    /**
+     * Creates the queues of one client.
+     *
+     * @param threads runs the steps after a deletion was seen
+     */
+    public LockQueue(KeyValue keyValue, WatchSource watches, Executor threads) {
+        this.keyValue = keyValue;
+        this.watches = watches;
+        this.threads = threads;
+    }
+
+    /** Returns all keys of a queue. */
+    public static KeyRange keys(Bytes name) {
+        return KeyRange.prefix(name.concat(Bytes.utf8("/")));
+    }
+
+    /** Returns the key of a lease in a queue: its id as Go prints it in hexadecimal, signed and without padding. */
+    static Bytes key(Bytes name, long lease) {
+        return keys(name).key().concat(Bytes.utf8(Long.toString(lease, 16)));
+    }
+
+    /** Returns the read of the first contender. */
+    public static Get first(Bytes name) {
+        return Get.of(keys(name)).sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING).limit(1);
+    }
+
+    /** Enters at the end of the queue. A lease that is in the queue already keeps its place and its old value. */
+    public CompletableFuture<Contender> enter(Bytes name, long lease, Bytes value) {
+        var key = key(name, lease);
+        var request = Txn.when(createdAt(key, 0))
+                .then(Put.of(key, value).lease(lease), first(name))
+                .otherwise(Get.of(KeyRange.single(key)), first(name));
+        return keyValue.txn(request).thenApply(done -> {
+            var existing = done.succeeded() ? null : done.entries(0).get(0);
+            long created = existing == null ? done.revision() : existing.createRevision();
+            boolean isFirst = done.entries(1).stream().allMatch(owner -> owner.createRevision() == created);
+            return new Contender(
+                    name, key, lease, created, done.revision(), existing == null ? value : existing.value(), isFirst);
+        });
+    }
+
+    /**
+     * Completes when no other contender is before this one. Its own key may be gone by then, together with its lease.
+     * Fails with {@link ErrorCode#COMPACTED} if a compaction has removed what it waits for; it may be called again
+     * then. Complete or cancel the future to end the waiting.
+     */
+    public CompletableFuture<Void> awaitTurn(Contender contender) {
+        return contender.first() ? CompletableFuture.completedFuture(null) : new Turn(contender).start();
+    }
+
+    /** Completes with the revision at which the key of a contender was found; empty if it is gone. */
+    public CompletableFuture<Optional<Long>> find(Contender contender) {
+        return keyValue.get(Get.of(KeyRange.single(contender.key()))).thenApply(found -> found.first()
+                .filter(entry -> entry.createRevision() == contender.createRevision())
+                .map(entry -> found.revision()));
+    }
+
+    /** Writes a new value to the key of a contender, unless it is gone; the outcome tells which. */
+    public CompletableFuture<TxnResult> setValue(Bytes key, long createRevision, Bytes value, long lease) {
+        return keyValue.txn(Txn.when(createdAt(key, createRevision)).then(Put.of(key, value).lease(lease)));
+    }
+
+    /** Deletes the key of a contender, unless it is gone; the outcome tells which. */
+    public CompletableFuture<TxnResult> leave(Bytes key, long createRevision) {
+        return keyValue.txn(Txn.when(createdAt(key, createRevision)).then(Delete.of(KeyRange.single(key))));
+    }
+
+    private static Condition createdAt(Bytes key, long revision) {
+        return Condition.number(key, Condition.Target.CREATE_REVISION, Condition.Relation.EQUAL, revision);
+    }
+
+    /**
+     * One wait. It watches only the contender directly before its own, so that a deleted key wakes one waiter and not
+     * all of them. That waiter looks again, because the contender before it may have given up early.
+     */
+    private final class Turn implements ResumingWatch.Listener {
+        private final Contender contender;
+        private final CompletableFuture<Void> come = new CompletableFuture<>();
+        private final SerialExecutor serial = new SerialExecutor(threads);
+        private @Nullable ResumingWatch watch;
+
+        Turn(Contender contender) {
+            this.contender = contender;
+        }
+
+        CompletableFuture<Void> start() {
+            var unused = come.whenComplete((done, failure) -> serial.execute(this::stopWatching));
+            look();
+            return come;
+        }
+
+        private void look() {
+            var before = first(contender.name())
+                    .sorted(Get.SortBy.CREATE_REVISION, Get.Order.DESCENDING)
+                    .createdUpTo(contender.createRevision() - 1)
+                    .keysOnly();
+            var unused = keyValue.get(before).whenComplete((found, failure) -> {
+                if (failure != null) {
+                    come.completeExceptionally(failure);
+                } else if (found.entries().isEmpty()) {
+                    come.complete(null);
+                } else {
+                    serial.execute(() -> watch(KeyRange.single(found.entries().get(0).key()), found.revision()));
+                }
+            });
+        }
+
+        private void watch(KeyRange key, long revision) {
+            if (!come.isDone()) {
+                var request = ResumingWatch.request(key, WatchRequest.of(key).deletesOnly().from(revision));
+                watch = new ResumingWatch(watches, request, serial, this).start();
+            }
+        }
+
+        private void stopWatching() {
+            if (watch != null) {
+                watch.close();
+            }
+        }
+
+        @Override
+        public void received(WatchResponse response) {
+            if (response.canceled()) {
+                ended(response.error());
+            } else if (!response.events().isEmpty()) {
+                stopWatching();
+                look();
+            }
+        }
+
+        @Override
+        public void ended(KvorumException reason) {
+            come.completeExceptionally(reason);
+        }
+    }
+}
