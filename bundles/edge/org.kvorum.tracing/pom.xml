@@ -21,6 +21,11 @@
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>osgi.core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.grpc</artifactId>
     </dependency>

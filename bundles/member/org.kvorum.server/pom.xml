@@ -30,12 +30,9 @@
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.tls</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
@@ -80,6 +77,11 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.mvcc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.policy</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -27,6 +27,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.lock/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.metrics/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.mvcc/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.policy/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.proto/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>

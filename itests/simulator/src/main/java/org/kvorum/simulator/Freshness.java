@@ -39,7 +39,7 @@ final class Freshness {
     private void read(Machine machine) {
         long least = acknowledged;
         machine.member().ifPresent(member -> {
-            var unused = member.range(READ, Caller.process()).thenAccept(result -> {
+            var unused = member.keys().range(READ, Caller.process()).thenAccept(result -> {
                 long revision = ((RangeResult.Rows) result).revision();
                 if (revision < least) {
                     world.violation(

@@ -5,7 +5,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.server.Parts;
 
 /** Replaces calls between a member and one of its parts. */
 final class Interception {
@@ -40,24 +39,6 @@ final class Interception {
             return method.invoke(part, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
-        }
-    }
-
-    /** Returns the parts with this one replaced. */
-    static Parts with(Parts parts, Object part) {
-        var components = Parts.class.getRecordComponents();
-        var types = new Class<?>[components.length];
-        var values = new Object[components.length];
-        try {
-            for (int i = 0; i < components.length; i++) {
-                types[i] = components[i].getType();
-                values[i] = types[i].isInstance(part)
-                        ? part
-                        : components[i].getAccessor().invoke(parts);
-            }
-            return Parts.class.getDeclaredConstructor(types).newInstance(values);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("parts are not what they were", e);
         }
     }
 }

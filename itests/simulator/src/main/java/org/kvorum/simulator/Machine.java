@@ -38,8 +38,9 @@ import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.env.sim.SimEnvironment;
 import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.mvcc.MvccStoreFactory;
-import org.kvorum.server.MemberStarter;
-import org.kvorum.server.Parts;
+import org.kvorum.policy.FilePolicyFactory;
+import org.kvorum.server.RunningMember;
+import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
@@ -73,7 +74,7 @@ final class Machine {
 
     private final List<CompletableFuture<Void>> defragmentations = new ArrayList<>();
 
-    private MemberStarter.@Nullable Started running;
+    private @Nullable RunningMember running;
     private Optional<Member> process = Optional.empty();
     private @Nullable Throwable broken;
     private int incarnation;
@@ -184,9 +185,9 @@ final class Machine {
         trace.add(() -> name + " starts");
         var before = damaged ? files() : Map.<Path, Bytes>of();
         try {
-            var started = MemberStarter.start(parts(), settings(), this::failed);
+            var started = RunningMember.start(parts(), settings(), this::failed);
             running = started;
-            process = Optional.of(run.sabotage.on(started.member()));
+            process = Optional.of(run.sabotage.on(started));
             forcing = false;
             return Optional.empty();
         } catch (PowerFailure e) {
@@ -281,7 +282,7 @@ final class Machine {
     CompletableFuture<Void> resign() {
         var now = running;
         trace.add(() -> name + " resigns");
-        return now == null ? new CompletableFuture<>() : now.resign().get();
+        return now == null ? new CompletableFuture<>() : now.resign();
     }
 
     /** Stops the member in an orderly way after {@link #resign}, and returns when that is done. */
@@ -294,7 +295,7 @@ final class Machine {
             running = null;
             try {
                 // A stop is the handover, which is done, and this.
-                now.abort().run();
+                now.abort();
             } catch (StorageException | PowerFailure e) {
                 // The member could not write its last data, which is the same as a killed process.
                 trace.add(() -> name + " stops badly: " + e);
@@ -343,7 +344,7 @@ final class Machine {
         environment.setWallClockOffset(Duration.ZERO);
         var now = running;
         if (now != null && scenario.get(Scenario.QUOTA_BYTES) != 0) {
-            now.reconfigure().accept(settings());
+            now.reconfigure(settings());
         }
     }
 
@@ -453,10 +454,12 @@ final class Machine {
                 new LoopWatchHubFactory(metrics),
                 new BackendMembershipFactory(),
                 new BackendAuthStoreFactory().with(() -> List.of(new SimpleTokenProvider())),
+                new FilePolicyFactory(),
                 new SimTransportFactory(network, name),
                 new BboltFormat(),
                 metrics,
-                StorageEngines.of(bbolt, memory));
+                StorageEngines.of(bbolt, memory),
+                () -> null);
         return run.sabotage.on(parts, name);
     }
 

@@ -2,7 +2,7 @@
 package org.kvorum.simulator;
 
 import org.kvorum.api.member.Member;
-import org.kvorum.server.Parts;
+import org.kvorum.server.start.Parts;
 
 /** Inserts a fault between a member and its parts or its clients, to test whether the checks detect it. */
 public interface Sabotage {

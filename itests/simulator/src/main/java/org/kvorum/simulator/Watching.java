@@ -131,7 +131,7 @@ final class Watching {
             var machine = dice.oneOf(world.machines());
             machine.member().ifPresent(member -> {
                 var made = new Connection(machine);
-                made.open(member.watches().open(made));
+                made.open(member.keys().watches().open(made));
                 connection = made;
             });
         } else {
@@ -180,7 +180,8 @@ final class Watching {
 
         void noteAuthRevision() {
             earlierAuthRevision = authRevision;
-            machine.process().ifPresent(member -> authRevision = member.auth().revision());
+            machine.process()
+                    .ifPresent(member -> authRevision = member.users().auth().revision());
         }
 
         void createMissing() {
@@ -220,8 +221,8 @@ final class Watching {
             var member = machine.process().orElseThrow();
             var caller = Caller.process();
             if (world.scenario().get(Scenario.USERS) && !finishing) {
-                caller = member.auth().isEnabled()
-                        ? member.auth().identify("", Administrator.userOf(number))
+                caller = member.users().auth().isEnabled()
+                        ? member.users().auth().identify("", Administrator.userOf(number))
                         : Caller.unknown();
             }
             return world.authorization().send(member, caller, new Request.Range(wish.range, 0, true, 0));

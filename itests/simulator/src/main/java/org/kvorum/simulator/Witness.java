@@ -29,7 +29,8 @@ final class Witness {
     /** Listens to a member that has just started. */
     void attend(Machine machine) {
         machine.process()
-                .ifPresent(member -> member.store().addListener((revision, events) -> hear(machine, revision, events)));
+                .ifPresent(member ->
+                        member.keys().store().addListener((revision, events) -> hear(machine, revision, events)));
     }
 
     private void hear(Machine machine, long revision, List<KvEvent> events) {

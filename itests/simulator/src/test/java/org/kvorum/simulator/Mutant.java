@@ -14,7 +14,6 @@ import static org.kvorum.simulator.Fault.RESTART;
 import static org.kvorum.simulator.Fault.STALLED_LOOP;
 import static org.kvorum.simulator.Fault.WRONG_BYTES;
 import static org.kvorum.simulator.Fault.WRONG_FILE;
-import static org.kvorum.simulator.Interception.with;
 import static org.kvorum.simulator.Interception.wrap;
 import static org.kvorum.simulator.Mixture.brief;
 import static org.kvorum.simulator.Mixture.faults;
@@ -93,7 +92,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
-import org.kvorum.server.Parts;
+import org.kvorum.server.start.Parts;
 
 /** Faults in a store, each of which must be detected. */
 // A mixture is a pure function, and a proxy returns futures as objects.
@@ -103,8 +102,7 @@ enum Mutant implements Sabotage {
     SKIPPED_FSYNC(faults(POWER, BLACKOUT)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
-                    parts,
+            return parts.with(
                     log(parts, (method, arguments, call) -> method.equals("sync") ? null : call.with(arguments)));
         }
     },
@@ -114,13 +112,10 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             var syncs = new AtomicInteger();
-            return with(
+            return parts.with(log(
                     parts,
-                    log(
-                            parts,
-                            (method, arguments, call) -> method.equals("sync") && syncs.incrementAndGet() % 3 == 0
-                                    ? null
-                                    : call.with(arguments)));
+                    (method, arguments, call) ->
+                            method.equals("sync") && syncs.incrementAndGet() % 3 == 0 ? null : call.with(arguments)));
         }
     },
 
@@ -128,7 +123,7 @@ enum Mutant implements Sabotage {
     UNCHECKED_READS(faults().and(USERS, true).and(THINK, Duration.ofMillis(400)).and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(AuthStoreFactory.class, parts.auths(), (method, arguments, call) -> {
+            return parts.with(wrap(AuthStoreFactory.class, parts.auths(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof AuthStore store
                         ? wrap(
@@ -144,7 +139,7 @@ enum Mutant implements Sabotage {
     VOTE_TWICE_AFTER_RESTART(faults(KILL, PARTITION).and(PRE_VOTE, false)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
+            return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 if (result instanceof Wal wal) {
                     return forgetful(wal, 1);
@@ -177,19 +172,16 @@ enum Mutant implements Sabotage {
     COMMIT_WITHOUT_QUORUM(faults(PARTITION)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
+            return parts.with(answering(
                     parts,
-                    answering(
-                            parts,
-                            message -> message instanceof Message.Append append
-                                            && !append.entries().isEmpty()
-                                    ? new Message.AppendAccepted(
-                                            append.from(),
-                                            append.to(),
-                                            append.term(),
-                                            append.previousIndex()
-                                                    + append.entries().size())
-                                    : null));
+                    message -> message instanceof Message.Append append
+                                    && !append.entries().isEmpty()
+                            ? new Message.AppendAccepted(
+                                    append.from(),
+                                    append.to(),
+                                    append.term(),
+                                    append.previousIndex() + append.entries().size())
+                            : null));
         }
     },
 
@@ -198,7 +190,7 @@ enum Mutant implements Sabotage {
             faults(PARTITION).and(CALM, Duration.ofSeconds(3)).and(CLIENTS, 7).and(FAULTY, Duration.ofSeconds(30))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, answering(parts, Mutant::confirmation));
+            return parts.with(answering(parts, Mutant::confirmation));
         }
     },
 
@@ -220,14 +212,12 @@ enum Mutant implements Sabotage {
                         return call.with(arguments);
                     }),
                     (transport, handler) -> transport);
-            return with(
-                    parts,
-                    answering(
-                            with(parts, listening),
-                            message -> message instanceof Message.ReadIndex read
-                                    ? new Message.ReadIndexResponse(
-                                            read.from(), read.to(), term.get(), commit.get(), read.context())
-                                    : null));
+            return parts.with(answering(
+                    parts.with(listening),
+                    message -> message instanceof Message.ReadIndex read
+                            ? new Message.ReadIndexResponse(
+                                    read.from(), read.to(), term.get(), commit.get(), read.context())
+                            : null));
         }
     },
 
@@ -235,21 +225,19 @@ enum Mutant implements Sabotage {
     FORWARDED_PROPOSAL_TWICE(faults()) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
+            return parts.with(transports(
                     parts,
-                    transports(
-                            parts,
-                            handler -> handler,
-                            (transport, handler) -> wrap(Transport.class, transport, (method, arguments, call) -> {
-                                if (method.equals("send") && arguments[0] instanceof List<?> messages) {
-                                    var more = new ArrayList<Object>(messages);
-                                    messages.stream()
-                                            .filter(Message.Propose.class::isInstance)
-                                            .forEach(more::add);
-                                    return call.with(more);
-                                }
-                                return call.with(arguments);
-                            })));
+                    handler -> handler,
+                    (transport, handler) -> wrap(Transport.class, transport, (method, arguments, call) -> {
+                        if (method.equals("send") && arguments[0] instanceof List<?> messages) {
+                            var more = new ArrayList<Object>(messages);
+                            messages.stream()
+                                    .filter(Message.Propose.class::isInstance)
+                                    .forEach(more::add);
+                            return call.with(more);
+                        }
+                        return call.with(arguments);
+                    })));
         }
     },
 
@@ -257,7 +245,7 @@ enum Mutant implements Sabotage {
     ENGINE_WITHOUT_SYNC(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, withoutSync(parts.engine()));
+            return parts.with(withoutSync(parts.engine()));
         }
     },
 
@@ -288,7 +276,7 @@ enum Mutant implements Sabotage {
     COMMIT_FORGOTTEN_BY_AN_ENGINE_SWITCH(faults(ENGINE_SWITCH).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
+            return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Backend backend ? wrap(Backend.class, backend, this::migrate) : result;
             }));
@@ -343,7 +331,7 @@ enum Mutant implements Sabotage {
     APPLY_TWICE_AFTER_RESTART(faults(KILL)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
+            return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Backend backend
                         ? wrap(
@@ -365,7 +353,7 @@ enum Mutant implements Sabotage {
                 return parts;
             }
             var puts = new AtomicInteger();
-            return with(parts, stores(parts, (method, arguments, call) -> {
+            return parts.with(stores(parts, (method, arguments, call) -> {
                 if (method.equals("put") && puts.incrementAndGet() % 30 == 0) {
                     arguments = arguments.clone();
                     var put = (org.kvorum.command.PutRequest) arguments[0];
@@ -381,7 +369,7 @@ enum Mutant implements Sabotage {
     LEASE_REVOKED_EARLY(faults().and(ASKS, Mixture.LEASES)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
+            return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 if (method.equals("open")) {
                     arguments = arguments.clone();
                     var ticker = (Ticker) arguments[2];
@@ -397,7 +385,7 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             var attached = new AtomicInteger();
-            return with(parts, wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
+            return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Lessor lessor
                         ? wrap(
@@ -417,7 +405,7 @@ enum Mutant implements Sabotage {
     REVOKE_OF_A_RENEWED_LEASE(faults().and(ASKS, Mixture.LEASES)) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
+            return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Lessor lessor
                         ? wrap(
@@ -435,19 +423,17 @@ enum Mutant implements Sabotage {
     WATCH_LOSES_EVENTS_AT_COMPACTION(faults(STALLED_LOOP, KILL).and(WATCHERS, 3).and(FAULTY, Duration.ofSeconds(5))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
+            return parts.with(hubs(
                     parts,
-                    hubs(
-                            parts,
-                            store -> wrap(KvStore.class, store, (method, arguments, call) -> {
-                                try {
-                                    return method.equals("compactRevision") ? -1L : call.with(arguments);
-                                } catch (CompactedException e) {
-                                    return call.with(e.compactRevision(), arguments[1], arguments[2]);
-                                }
-                            }),
-                            sink -> sink,
-                            stream -> stream));
+                    store -> wrap(KvStore.class, store, (method, arguments, call) -> {
+                        try {
+                            return method.equals("compactRevision") ? -1L : call.with(arguments);
+                        } catch (CompactedException e) {
+                            return call.with(e.compactRevision(), arguments[1], arguments[2]);
+                        }
+                    }),
+                    sink -> sink,
+                    stream -> stream));
         }
     },
 
@@ -458,7 +444,7 @@ enum Mutant implements Sabotage {
             .and(FAULTY, Duration.ofSeconds(40))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
+            return parts.with(wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
                 arguments = arguments.clone();
                 for (int i = 0; i < arguments.length; i++) {
                     if (arguments[i] instanceof WatchOptions options) {
@@ -492,7 +478,7 @@ enum Mutant implements Sabotage {
     WATCH_REFUSED_FOR_ANOTHER_ROLE(Mixture.waitingUsers()) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
+            return parts.with(wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 if (!(result instanceof WatchHub hub) || !(arguments[3] instanceof EventLoop loop)) {
                     return result;
@@ -520,23 +506,21 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             var store = new KvStore[1];
-            return with(
+            return parts.with(hubs(
                     parts,
-                    hubs(
-                            parts,
-                            given -> {
-                                store[0] = given;
-                                return given;
-                            },
-                            sink -> sink,
-                            stream -> wrap(
-                                    WatchStream.class,
-                                    stream,
-                                    (method, arguments, call) -> method.equals("create")
-                                                    && arguments[0] instanceof WatchCreate create
-                                                    && store[0].revision() < create.startRevision()
-                                            ? call.with(from(create, store[0].revision()))
-                                            : call.with(arguments))));
+                    given -> {
+                        store[0] = given;
+                        return given;
+                    },
+                    sink -> sink,
+                    stream -> wrap(
+                            WatchStream.class,
+                            stream,
+                            (method, arguments, call) -> method.equals("create")
+                                            && arguments[0] instanceof WatchCreate create
+                                            && store[0].revision() < create.startRevision()
+                                    ? call.with(from(create, store[0].revision()))
+                                    : call.with(arguments))));
         }
     },
 
@@ -544,28 +528,24 @@ enum Mutant implements Sabotage {
     TXN_NOT_ATOMIC_IN_WATCH(brief()) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
+            return parts.with(hubs(
                     parts,
-                    hubs(
-                            parts,
-                            store -> store,
-                            sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
-                                if (arguments.length == 1
-                                        && arguments[0] instanceof WatchMessage message
-                                        && message.events().size() > 1) {
-                                    int half = message.events().size() / 2;
-                                    var first = part(message, message.events().subList(0, half));
-                                    call.with(first);
-                                    return call.with(part(
-                                            message,
-                                            message.events()
-                                                    .subList(
-                                                            half,
-                                                            message.events().size())));
-                                }
-                                return call.with(arguments);
-                            }),
-                            stream -> stream));
+                    store -> store,
+                    sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
+                        if (arguments.length == 1
+                                && arguments[0] instanceof WatchMessage message
+                                && message.events().size() > 1) {
+                            int half = message.events().size() / 2;
+                            var first = part(message, message.events().subList(0, half));
+                            call.with(first);
+                            return call.with(part(
+                                    message,
+                                    message.events()
+                                            .subList(half, message.events().size())));
+                        }
+                        return call.with(arguments);
+                    }),
+                    stream -> stream));
         }
     },
 
@@ -573,20 +553,18 @@ enum Mutant implements Sabotage {
     PROGRESS_BEFORE_ITS_EVENTS(brief()) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
+            return parts.with(hubs(
                     parts,
-                    hubs(
-                            parts,
-                            store -> store,
-                            sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
-                                if (arguments.length == 1
-                                        && arguments[0] instanceof WatchMessage message
-                                        && !message.events().isEmpty()) {
-                                    call.with(part(message, List.of()));
-                                }
-                                return call.with(arguments);
-                            }),
-                            stream -> stream));
+                    store -> store,
+                    sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
+                        if (arguments.length == 1
+                                && arguments[0] instanceof WatchMessage message
+                                && !message.events().isEmpty()) {
+                            call.with(part(message, List.of()));
+                        }
+                        return call.with(arguments);
+                    }),
+                    stream -> stream));
         }
     },
 
@@ -595,26 +573,24 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             Map<Bytes, Bytes> last = new HashMap<>();
-            return with(
+            return parts.with(hubs(
                     parts,
-                    hubs(
-                            parts,
-                            store -> store,
-                            sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
-                                if (arguments.length == 1 && arguments[0] instanceof WatchMessage message) {
-                                    var events = new ArrayList<WatchMessage.Event>();
-                                    for (var event : message.events()) {
-                                        var prev = event.prevKv();
-                                        var old = prev == null
-                                                ? null
-                                                : last.put(event.event().key(), prev);
-                                        events.add(new WatchMessage.Event(event.event(), old == null ? prev : old));
-                                    }
-                                    return call.with(part(message, events));
-                                }
-                                return call.with(arguments);
-                            }),
-                            stream -> stream));
+                    store -> store,
+                    sink -> wrap(WatchSink.class, sink, (method, arguments, call) -> {
+                        if (arguments.length == 1 && arguments[0] instanceof WatchMessage message) {
+                            var events = new ArrayList<WatchMessage.Event>();
+                            for (var event : message.events()) {
+                                var prev = event.prevKv();
+                                var old = prev == null
+                                        ? null
+                                        : last.put(event.event().key(), prev);
+                                events.add(new WatchMessage.Event(event.event(), old == null ? prev : old));
+                            }
+                            return call.with(part(message, events));
+                        }
+                        return call.with(arguments);
+                    }),
+                    stream -> stream));
         }
     },
 
@@ -638,21 +614,19 @@ enum Mutant implements Sabotage {
     PAGES_REUSED_UNDER_READERS(faults(LONG_READER).and(MEMBERS, 1).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(
-                    parts,
-                    engine(
-                            parts.engine(),
-                            store -> wrap(Store.class, store, (method, arguments, call) -> {
-                                var result = call.with(arguments);
-                                if (!(result instanceof StoreView view)) {
-                                    return result;
-                                }
-                                view.close();
-                                return wrap(
-                                        StoreView.class,
-                                        view,
-                                        (inner, given, read) -> inner.equals("close") ? null : read.with(given));
-                            })));
+            return parts.with(engine(
+                    parts.engine(),
+                    store -> wrap(Store.class, store, (method, arguments, call) -> {
+                        var result = call.with(arguments);
+                        if (!(result instanceof StoreView view)) {
+                            return result;
+                        }
+                        view.close();
+                        return wrap(
+                                StoreView.class,
+                                view,
+                                (inner, given, read) -> inner.equals("close") ? null : read.with(given));
+                    })));
         }
     },
 
@@ -674,8 +648,7 @@ enum Mutant implements Sabotage {
                         return call.with(arguments);
                     }),
                     (transport, handler) -> transport);
-            return with(
-                    parts, answering(with(parts, listening), message -> asked.get() ? confirmation(message) : null));
+            return parts.with(answering(parts.with(listening), message -> asked.get() ? confirmation(message) : null));
         }
     },
 
@@ -720,7 +693,7 @@ enum Mutant implements Sabotage {
             .and(THINK, Duration.ofMillis(400))) {
         @Override
         public Parts on(Parts parts, String machine) {
-            return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
+            return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof WalRecovery log
                         ? new WalRecovery(log.wal(), log.metadata(), log.hardState(), log.entries(), List.of())
@@ -791,7 +764,7 @@ enum Mutant implements Sabotage {
         @Override
         public Parts on(Parts parts, String machine) {
             var disk = (MemoryDisk) parts.environment().disk();
-            return with(parts, wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
+            return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 try {
                     return call.with(arguments);
                 } catch (WalException e) {
@@ -863,7 +836,7 @@ enum Mutant implements Sabotage {
     }
 
     private static Parts backends(Parts parts, Function<Backend, Interception.Instead> instead) {
-        return with(parts, wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
+        return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof Backend backend ? wrap(Backend.class, backend, instead.apply(backend)) : result;
         }));
@@ -871,12 +844,10 @@ enum Mutant implements Sabotage {
 
     private static Parts disk(Parts parts, Interception.Instead instead) {
         var disk = wrap(Disk.class, parts.environment().disk(), instead);
-        return with(
-                parts,
-                wrap(
-                        Environment.class,
-                        parts.environment(),
-                        (method, arguments, call) -> method.equals("disk") ? disk : call.with(arguments)));
+        return parts.with(wrap(
+                Environment.class,
+                parts.environment(),
+                (method, arguments, call) -> method.equals("disk") ? disk : call.with(arguments)));
     }
 
     private static StorageEngine engine(StorageEngine engine, Change<Store> stores) {

@@ -94,7 +94,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 member,
                 metrics,
                 exposition,
-                () -> new Gateway(mounts, gate, longAnswers, settings.server().limits().messageBytesMax()),
+                () -> new Gateway(
+                        mounts, gate, longAnswers, settings.server().limits().messageBytesMax()),
                 new HttpEndpoints.Options(
                         settings.gateway(),
                         settings.cors(),
@@ -103,7 +104,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                         pages,
                         profiles,
                         scrapes));
-        this.clientUrls = Stream.concat(settings.clientUrls().stream(), settings.clientHttpUrls().stream()).toList();
+        this.clientUrls = Stream.concat(settings.clientUrls().stream(), settings.clientHttpUrls().stream())
+                .toList();
         try {
             this.server = new HttpServer(bindings(settings, http), settings.server(), environment, metrics, loops);
         } catch (RuntimeException e) {
@@ -154,7 +156,9 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     @Override
     public List<SocketAddress> addresses() {
-        return clientUrls.stream().flatMap(url -> server.addresses(url).stream()).toList();
+        return clientUrls.stream()
+                .flatMap(url -> server.addresses(url).stream())
+                .toList();
     }
 
     /** Completes when the member has joined its cluster, so that clients are served; on a thread that may block. */
@@ -201,8 +205,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     private List<RpcService> services(Member member, EdgeSettings settings, Environment environment, Metrics metrics) {
         return List.of(
-                new KvService(member, settings.txnOpsMax(), settings.requestBytesMax()),
-                new WatchService(member, new WatchTimes(metrics, environment.ticker())),
+                new KvService(member, settings.txnOpsMax(), settings.requestBytesMax(), environment.failPoints()),
+                new WatchService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),

@@ -17,7 +17,6 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.telemetry.MetricsRelay;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.endpoints.PageMounts;
@@ -38,14 +37,13 @@ final class ServedMember implements AutoCloseable {
     private final String name;
     private final Member member;
     private final Environment environment;
-    private final MetricsRelay metrics = new MetricsRelay();
-    private final Mounts mounts = new Mounts(metrics, ClientEdge.TRAFFIC_PREFIX);
+    private final Metrics metrics;
+    private final Mounts mounts;
     private final PageMounts pages = new PageMounts();
     /** Compares sources by identity, because one service may be registered twice. */
     private final Map<ServiceSource, List<RpcService>> mounted = Collections.synchronizedMap(new IdentityHashMap<>());
 
     private final MemberServiceTracker<MemberDefinition> settings;
-    private final MemberServiceTracker<Metrics> registry;
     private final MemberServiceTracker<Exposition> exposition;
 
     private @Nullable ClientEdge edge;
@@ -59,8 +57,8 @@ final class ServedMember implements AutoCloseable {
         this.name = name;
         this.member = member;
         this.environment = environment;
-        this.registry =
-                new MemberServiceTracker<>(context, Metrics.class, name, now -> metrics.aim(now == null ? Metrics.none() : now));
+        this.metrics = member.diagnostics().metrics();
+        this.mounts = new Mounts(metrics, ClientEdge.TRAFFIC_PREFIX);
         this.exposition = new MemberServiceTracker<>(context, Exposition.class, name, now -> {});
         this.settings = new MemberServiceTracker<>(context, MemberDefinition.class, name, this::changed);
     }
@@ -99,7 +97,6 @@ final class ServedMember implements AutoCloseable {
 
     /** Opens the listeners. If that fails for the main member, ends the process. */
     void serve(EventLoops loops, IntConsumer exit) {
-        registry.open();
         exposition.open();
         settings.open();
         var definition = settings.getService();
@@ -169,7 +166,6 @@ final class ServedMember implements AutoCloseable {
         if (mark != null) {
             mark.unregister();
         }
-        registry.close();
         exposition.close();
     }
 }

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
-import org.kvorum.api.telemetry.Tracing;
+import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
 import org.slf4j.LoggerFactory;
 
 /** Sends spans to a collector by OTLP over gRPC. */
-final class OtlpTracer implements Tracing.Tracer, AutoCloseable {
+final class OtlpTracer implements Tracer, AutoCloseable {
     private static final double MILLION = 1e6;
     private static final long END_SECONDS = 1;
     private static final int TRACE_ID_BYTES = 16;
@@ -73,7 +73,7 @@ final class OtlpTracer implements Tracing.Tracer, AutoCloseable {
     }
 
     @Override
-    public Tracing.@Nullable Span request(String method, String parent) {
+    public Tracer.@Nullable Span request(String method, String parent) {
         var span = tracer.spanBuilder(method)
                 .setParent(W3CTraceContextPropagator.getInstance().extract(Context.root(), parent, Header.TRACE_PARENT))
                 .setSpanKind(SpanKind.SERVER)
@@ -82,7 +82,7 @@ final class OtlpTracer implements Tracing.Tracer, AutoCloseable {
     }
 
     @Override
-    public Tracing.Span below(Bytes parent, String name) {
+    public Tracer.Span below(Bytes parent, String name) {
         int flags = TRACE_ID_BYTES + SPAN_ID_BYTES;
         var context = SpanContext.createFromRemoteParent(
                 TraceId.fromBytes(parent.slice(0, TRACE_ID_BYTES).toByteArray()),
@@ -100,7 +100,7 @@ final class OtlpTracer implements Tracing.Tracer, AutoCloseable {
         provider.shutdown().join(END_SECONDS, TimeUnit.SECONDS);
     }
 
-    private record Recorded(io.opentelemetry.api.trace.Span span) implements Tracing.Span {
+    private record Recorded(io.opentelemetry.api.trace.Span span) implements Tracer.Span {
         @Override
         public Bytes context() {
             var context = span.getSpanContext();

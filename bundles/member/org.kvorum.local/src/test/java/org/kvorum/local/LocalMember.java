@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.cluster.BackendMembershipFactory;
@@ -15,8 +16,9 @@ import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.mvcc.MvccStoreFactory;
-import org.kvorum.server.MemberStarter;
-import org.kvorum.server.Parts;
+import org.kvorum.policy.FilePolicyFactory;
+import org.kvorum.server.RunningMember;
+import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltFormat;
 import org.kvorum.storage.memory.MemoryEngine;
@@ -45,9 +47,10 @@ final class LocalMember implements AutoCloseable {
         var settings = new HashMap<>(SETTINGS);
         settings.put("data-dir", directory.toString());
         var metrics = new SeriesRegistry(environment);
+        var engine = new MemoryEngine();
         var parts = new Parts(
                 environment,
-                new MemoryEngine(),
+                engine,
                 new BufferedBackendFactory(metrics, environment),
                 new FileWalFactory(metrics, environment),
                 new MvccStoreFactory(metrics, environment),
@@ -55,13 +58,16 @@ final class LocalMember implements AutoCloseable {
                 hubs,
                 new BackendMembershipFactory(),
                 new BackendAuthStoreFactory().with(() -> List.of(new SimpleTokenProvider())),
+                new FilePolicyFactory(),
                 new NettyTransportFactory(metrics),
                 new BboltFormat(),
-                metrics);
+                metrics,
+                StorageEngines.of(engine),
+                () -> null);
         var broken = new CompletableFuture<Void>();
-        var started = MemberStarter.start(parts, new MemberSettings(settings), broken::completeExceptionally);
-        member = started.member();
-        stop = started.stop();
+        var started = RunningMember.start(parts, new MemberSettings(settings), broken::completeExceptionally);
+        member = started;
+        stop = started::close;
         CompletableFuture.anyOf(started.ready(), broken).get();
     }
 

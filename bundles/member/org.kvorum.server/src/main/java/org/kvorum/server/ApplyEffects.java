@@ -5,83 +5,92 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.watch.WatchHub;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.apply.Applier;
+import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.RemovedException;
+import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.log.Proposals;
+import org.kvorum.server.log.ReadIndexes;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.Persistence;
+import org.kvorum.server.state.StateMachine;
 
 /** Tells the parts of the member which entries are applied. Apply loop. */
-final class ApplyEffects implements Applier.Effects {
+record ApplyEffects(
+        MemberRuntime runtime,
+        long memberId,
+        StateMachine state,
+        Persistence persistence,
+        ConsensusLoop consensus,
+        Proposals<?> proposals,
+        ReadIndexes readIndexes,
+        Peers peers,
+        WatchHub hub,
+        ClusterVersions clusterVersions)
+        implements Applier.Effects {
     /** A removed member stops only after this delay, so that the others learn of the removal. */
     private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
 
-    private final MemberAssembly member;
-
-    ApplyEffects(MemberAssembly member) {
-        this.member = member;
-    }
-
     @Override
     public void install(Snapshot snapshot, Runnable installed) {
-        member.v2Keys.refuseIn(snapshot.data());
-        var before = member.state.membership().members();
-        member.engineSwitch.installBegins();
-        member.snapshotInstaller.install(snapshot, gone -> {
-            member.engineSwitch.installed(gone);
-            member.snapshots.installed(snapshot.index(), snapshot.term());
-            member.peers.replaced(before);
-            member.hub.accessChanged();
+        var before = state.membership().members();
+        persistence.install(snapshot, () -> {
+            peers.replaced(before);
+            hub.accessChanged();
             installed.run();
         });
     }
 
     @Override
     public void applied(long index, long term, long bytes) {
-        member.consensus.applied(index);
-        member.readIndexes.applied();
-        member.snapshots.applied(index, term, bytes);
-        member.storageVersion.applied();
+        consensus.applied(index);
+        readIndexes.applied();
+        persistence.applied(index, term, bytes);
     }
 
     @Override
     public void termBegun(long index, long term) {
         if (leadsIn(term)) {
-            member.options.skippedEntries().requireOlderThan(index);
-            member.state.lessor().promote(member.options.electionTimeout());
-            member.clusterVersions.hasten();
+            runtime.options().skippedEntries().requireOlderThan(index);
+            state.lessor().promote(runtime.options().electionTimeout());
+            clusterVersions.hasten();
             if (!leadsIn(term)) {
                 // Deposed meanwhile. The demotion on the raft loop may have run before the promotion above: repeat it.
-                member.state.lessor().demote();
+                state.lessor().demote();
             }
         }
-        member.loops.raft().execute(member.readIndexes::termBegun);
+        runtime.loops().raft().execute(readIndexes::termBegun);
         // A proposal to an earlier leader may be lost, or still on its way from there.
-        member.loops.raft().schedule(member.options.electionTimeout(), () -> member.proposals.failOlderThan(term));
+        runtime.loops().raft().schedule(runtime.options().electionTimeout(), () -> proposals.failOlderThan(term));
     }
 
     private boolean leadsIn(long term) {
-        var view = member.consensus.view();
-        return view.leader() == member.memberId() && view.term() == term;
+        var view = consensus.view();
+        return view.leader() == memberId && view.term() == term;
     }
 
     @Override
     public void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting) {
         // Connect before the consensus writes to the new member; disconnect after it has stopped writing to the removed
         // one.
-        change.ifPresent(member.peers::connect);
-        member.consensus.confChangeApplied(change, configuration -> {
+        change.ifPresent(peers::connect);
+        consensus.confChangeApplied(change, configuration -> {
             change.filter(applied -> applied.type() == ConfChangeType.REMOVE_NODE)
                     .ifPresent(applied -> removed(applied.nodeId()));
-            waiting.complete(new ApplyResult.Done(member.state.store().revision()));
+            waiting.complete(new ApplyResult.Done(state.store().revision()));
         });
     }
 
     private void removed(long id) {
-        if (id == member.memberId()) {
-            member.loops.raft().schedule(REMOVAL_DELAY, () -> member.fail(new RemovedException()));
+        if (id == memberId) {
+            runtime.loops().raft().schedule(REMOVAL_DELAY, () -> runtime.fail(new RemovedException()));
         } else {
-            member.peers.disconnect(id);
+            peers.disconnect(id);
         }
     }
 }

@@ -2,7 +2,10 @@
 package org.kvorum.server;
 
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.kvorum.api.member.FeatureGate;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.settings.ServerSettings;
 
@@ -12,8 +15,8 @@ final class MemberMetrics {
 
     private final Metrics metrics;
 
-    MemberMetrics(Metrics metrics, RunningMember member, ServerSettings options) {
-        this.metrics = metrics;
+    MemberMetrics(Member member, Backend backend, IntSupplier pendingProposals, ServerSettings options) {
+        this.metrics = member.diagnostics().metrics();
         metrics.gauge(
                 "etcd_server_has_leader",
                 "Whether or not a leader exists. 1 is existence, 0 is not.",
@@ -46,7 +49,7 @@ final class MemberMetrics {
                 "etcd_server_proposals_pending",
                 "The current number of pending proposals to commit.",
                 NO_LABELS,
-                member::pendingProposals);
+                pendingProposals::getAsInt);
         metrics.gauge(
                 "etcd_server_quota_backend_bytes",
                 "Current backend storage quota size in bytes.",
@@ -56,50 +59,51 @@ final class MemberMetrics {
                 "etcd_mvcc_db_total_size_in_bytes",
                 "Total size of the underlying database physically allocated in bytes.",
                 NO_LABELS,
-                () -> member.backend().sizeBytes());
+                () -> backend.sizeBytes());
         metrics.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "Total size of the underlying database logically in use in bytes.",
                 NO_LABELS,
-                () -> member.backend().sizeInUseBytes());
+                () -> backend.sizeInUseBytes());
         metrics.gauge(
                 "kvorum_storage_disk_bytes",
                 "Bytes the storage engine takes on disk.",
                 NO_LABELS,
-                () -> member.backend().diskBytes());
-        metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.store()
+                () -> backend.diskBytes());
+        metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.keys()
+                .store()
                 .keys());
         metrics.gauge(
-                "etcd_debugging_mvcc_current_revision",
-                "The current revision of store.",
-                NO_LABELS,
-                () -> member.store().revision());
+                "etcd_debugging_mvcc_current_revision", "The current revision of store.", NO_LABELS, () -> member.keys()
+                        .store()
+                        .revision());
         metrics.gauge(
                 "etcd_debugging_mvcc_compact_revision",
                 "The revision of the last compaction in store.",
                 NO_LABELS,
-                () -> member.store().compactRevision());
+                () -> member.keys().store().compactRevision());
         metrics.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
                 "Total number of watch streams.",
                 NO_LABELS,
-                () -> member.watches().counts().streams());
-        metrics.gauge(
-                "etcd_debugging_mvcc_watcher_total", "Total number of watchers.", NO_LABELS, () -> member.watches()
-                        .counts()
-                        .watchers());
+                () -> member.keys().watches().counts().streams());
+        metrics.gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", NO_LABELS, () -> member.keys()
+                .watches()
+                .counts()
+                .watchers());
         metrics.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",
                 "Total number of unsynced slow watchers.",
                 NO_LABELS,
-                () -> member.watches().counts().slowWatchers());
+                () -> member.keys().watches().counts().slowWatchers());
         metrics.gauge(
                 "etcd_debugging_mvcc_pending_events_total",
                 "Total number of pending events to be sent.",
                 NO_LABELS,
-                () -> member.watches().counts().pendingEvents());
+                () -> member.keys().watches().counts().pendingEvents());
         metrics.gauge(
-                "etcd_debugging_auth_revision", "The current revision of auth store.", NO_LABELS, () -> member.auth()
+                "etcd_debugging_auth_revision", "The current revision of auth store.", NO_LABELS, () -> member.users()
+                        .auth()
                         .revision());
     }
 

@@ -1,25 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.cluster.MembershipFactory;
-import org.kvorum.api.env.Environment;
-import org.kvorum.api.kv.KvStoreFactory;
-import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
-import org.kvorum.api.snapshot.SnapshotFormat;
-import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.transport.TransportFactory;
-import org.kvorum.api.wal.WalFactory;
-import org.kvorum.api.watch.WatchHubFactory;
+import org.kvorum.server.start.Parts;
 
 /** Starts members without OSGi. */
 public final class PlainMembers implements MemberFactory {
@@ -27,39 +23,35 @@ public final class PlainMembers implements MemberFactory {
     public PlainMembers() {}
 
     @Override
-    public StartedMember start(MemberSettings settings, PartSource parts, Consumer<Throwable> failure) {
-        var member = new PlainMember(settings, assemble(settings, parts), failure);
-        member.begin(parts);
-        return member;
+    public StartedMember start(MemberSettings settings, PartSource source, Consumer<Throwable> failure) {
+        StorageEngines engines = () -> source.parts(StorageEngine.class);
+        var engine = named("storage engine", Setting.STORAGE_ENGINE, settings, engines.all(), StorageEngine::name);
+        var parts = Parts.of(source, engine, engines, source.part(Metrics.class), () -> null);
+        Discovery discovery = request -> named(
+                        "discovery mode",
+                        Setting.DISCOVERY_MODE,
+                        settings,
+                        source.parts(Discovery.class),
+                        Discovery::mode)
+                .discover(request);
+        return MemberStart.begin(
+                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))), settings, discovery, failure);
     }
 
-    private static Parts assemble(MemberSettings settings, PartSource parts) {
-        var factories = new PartFactories(
-                parts.part(Environment.class),
-                parts.part(BackendFactory.class),
-                parts.part(WalFactory.class),
-                parts.part(KvStoreFactory.class),
-                parts.part(LessorFactory.class),
-                parts.part(WatchHubFactory.class),
-                parts.part(MembershipFactory.class),
-                parts.part(AuthStoreFactory.class).with(() -> parts.parts(TokenProvider.class)),
-                parts.part(TransportFactory.class),
-                parts.part(SnapshotFormat.class));
-        return factories.with(
-                engine(settings.get(Setting.STORAGE_ENGINE), parts),
-                parts.part(Metrics.class),
-                () -> parts.parts(StorageEngine.class));
-    }
-
-    private static StorageEngine engine(String name, PartSource parts) {
-        var engines = parts.parts(StorageEngine.class);
-        return engines.stream()
-                .filter(engine -> engine.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> Missing.choice(
-                        "storage engine",
-                        "--storage-engine",
-                        name,
-                        engines.stream().map(StorageEngine::name).toList()));
+    /** Returns the part that a setting selects by its name. */
+    private static <T> T named(
+            String kind, Setting<String> setting, MemberSettings settings, List<T> parts, Function<T, String> nameOf) {
+        var name = settings.get(setting);
+        for (var part : parts) {
+            if (nameOf.apply(part).equals(name)) {
+                return part;
+            }
+        }
+        var found = parts.isEmpty()
+                ? "none"
+                : String.join(", ", parts.stream().map(nameOf).sorted().toList());
+        throw new PartMissingException(
+                "no " + kind + " named \"" + name + "\" is on the class path or module path (found: " + found
+                        + "); add the jar that brings it, or set --" + setting.flag() + " to one that is there");
     }
 }

@@ -33,7 +33,7 @@ class DamagedStoreTest {
             var member = cluster.member("a");
             damage("a");
 
-            assertThatThrownBy(() -> get(member.snapshot(Caller.process())))
+            assertThatThrownBy(() -> get(member.maintenance().snapshot(Caller.process())))
                     .hasCauseInstanceOf(DamagedStoreException.class);
 
             assertThat(member.fault()).get().extracting(MemberFault::damaged).isEqualTo(true);
@@ -51,7 +51,7 @@ class DamagedStoreTest {
             fill(cluster, "a");
             damage("a");
 
-            assertThatThrownBy(() -> get(cluster.member("a").defragment(Caller.process())))
+            assertThatThrownBy(() -> get(cluster.member("a").maintenance().defragment(Caller.process())))
                     .hasCauseInstanceOf(DamagedStoreException.class);
             assertThat(cluster.member("a").fault()).isPresent();
         }
@@ -63,10 +63,10 @@ class DamagedStoreTest {
                 new LocalCluster(directory).with("storage-engine", "bbolt").found("a", "b", "c")) {
             fill(cluster, "a");
             var member = cluster.member("a");
-            get(cluster.leader().moveLeader(member.memberId(), Caller.process()));
+            get(cluster.leader().maintenance().moveLeader(member.memberId(), Caller.process()));
             damage("a");
 
-            assertThatThrownBy(() -> get(member.snapshot(Caller.process())))
+            assertThatThrownBy(() -> get(member.maintenance().snapshot(Caller.process())))
                     .hasCauseInstanceOf(DamagedStoreException.class);
 
             LocalCluster.await(() -> member.leader() != 0 && !member.isLeader());

@@ -25,6 +25,7 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.start.Identity;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.wal.FileWalFactory;
 

@@ -13,6 +13,7 @@ import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
+import org.kvorum.server.start.Parts;
 
 /** A member whose disk does not answer. */
 final class HangingDiskTest {
@@ -48,20 +49,7 @@ final class HangingDiskTest {
     }
 
     private Parts withDisk(Parts parts) {
-        return new Parts(
-                parts.environment(),
-                parts.engine(),
-                parts.backends(),
-                disks.get(started++).around(WalFactory.class, parts.wals()),
-                parts.stores(),
-                parts.lessors(),
-                parts.watches(),
-                parts.memberships(),
-                parts.auths(),
-                parts.transports(),
-                parts.databases(),
-                parts.metrics(),
-                parts.engines());
+        return parts.with(disks.get(started++).around(WalFactory.class, parts.wals()));
     }
 
     private static final class Disk {

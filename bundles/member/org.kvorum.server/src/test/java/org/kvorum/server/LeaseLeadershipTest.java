@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.server.start.Parts;
 
 /** Leases across changes of the leader, which counts their time. */
 final class LeaseLeadershipTest {
@@ -32,7 +33,7 @@ final class LeaseLeadershipTest {
             var next = cluster.follower();
             slow = true;
 
-            LocalCluster.get(cluster.leader().moveLeader(next.memberId(), Caller.process()));
+            LocalCluster.get(cluster.leader().maintenance().moveLeader(next.memberId(), Caller.process()));
             promoting.await();
             for (var name : List.of("a", "b", "c")) {
                 if (cluster.member(name) != next) {
@@ -41,9 +42,9 @@ final class LeaseLeadershipTest {
             }
 
             LocalCluster.await(() -> next.leader() == 0);
-            LocalCluster.get(next.snapshot(Caller.process())).close();
+            LocalCluster.get(next.maintenance().snapshot(Caller.process())).close();
             assertThat(next.leader()).isZero();
-            assertThat(next.leases().isPrimary()).isFalse();
+            assertThat(next.leases().lessor().isPrimary()).isFalse();
         }
     }
 
@@ -56,20 +57,7 @@ final class LeaseLeadershipTest {
                     new Class<?>[] {Lessor.class},
                     (proxy, method, arguments) -> call(lessor, method, arguments));
         };
-        return new Parts(
-                parts.environment(),
-                parts.engine(),
-                parts.backends(),
-                parts.wals(),
-                parts.stores(),
-                slowed,
-                parts.watches(),
-                parts.memberships(),
-                parts.auths(),
-                parts.transports(),
-                parts.databases(),
-                parts.metrics(),
-                parts.engines());
+        return parts.with(slowed);
     }
 
     private Object call(Lessor lessor, Method method, Object[] arguments) throws Throwable {

@@ -35,6 +35,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.server.start.Parts;
 
 /** A cluster of members with real parts, connected over the loopback interface. */
 public final class LocalCluster implements AutoCloseable {
@@ -265,8 +266,8 @@ public final class LocalCluster implements AutoCloseable {
         var engine = RealParts.engine(String.valueOf(settings.get("storage-engine")));
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
         var ended = new CompletableFuture<Throwable>();
-        var started = MemberStarter.start(parts, config(name, state), ended::complete);
-        nodes.put(name, new Node(started.member(), started.ready(), ended, started.handOver(), started.stop()));
+        var started = RunningMember.start(parts, config(name, state), ended::complete);
+        nodes.put(name, new Node(started, started.ready(), ended, started::handOver, started::close));
     }
 
     @Override

@@ -425,9 +425,9 @@ class MemberTest {
         settings.put("data-dir", directory.resolve("data").toString());
         var parts = RealParts.of(RealParts.engine(engineName), environment, metrics);
         var broken = new CompletableFuture<Void>();
-        var started = MemberStarter.start(parts, new MemberSettings(settings), broken::completeExceptionally);
+        var started = RunningMember.start(parts, new MemberSettings(settings), broken::completeExceptionally);
         CompletableFuture.anyOf(started.ready(), broken).get();
-        return new Running(started.member(), started.stop());
+        return new Running(started, started::close);
     }
 
     private static PutRequest putRequest(String key, String value) {

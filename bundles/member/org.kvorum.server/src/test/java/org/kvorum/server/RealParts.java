@@ -3,6 +3,8 @@ package org.kvorum.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
@@ -11,6 +13,9 @@ import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.mvcc.MvccStoreFactory;
+import org.kvorum.policy.FilePolicyFactory;
+import org.kvorum.server.start.PartList;
+import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
@@ -24,10 +29,11 @@ import org.kvorum.watch.LoopWatchHubFactory;
 public final class RealParts {
     private RealParts() {}
 
-    /** Returns the factories of the parts of a member in a framework. */
-    public static PartFactories factories(SystemEnvironment environment, SeriesRegistry metrics) {
-        var parts = of(new MemoryEngine(), environment, metrics);
-        return new PartFactories(
+    /** Returns the factories of the parts, and the given parts. */
+    public static PartSource factories(Object... more) {
+        var environment = new SystemEnvironment();
+        var parts = of(new MemoryEngine(), environment, new SeriesRegistry(environment));
+        var factories = Stream.of(
                 environment,
                 parts.backends(),
                 parts.wals(),
@@ -36,8 +42,11 @@ public final class RealParts {
                 parts.watches(),
                 parts.memberships(),
                 parts.auths(),
+                parts.policies(),
                 parts.transports(),
-                parts.databases());
+                parts.databases(),
+                parts.metrics());
+        return new PartList(Stream.<Object>concat(factories, Stream.of(more)).toList());
     }
 
     /** Returns the storage engine with the name. */
@@ -67,9 +76,11 @@ public final class RealParts {
                 new LoopWatchHubFactory(metrics),
                 new BackendMembershipFactory(),
                 new BackendAuthStoreFactory().with(() -> List.of(new SimpleTokenProvider())),
+                new FilePolicyFactory(),
                 new NettyTransportFactory(metrics),
                 new BboltFormat(),
                 metrics,
-                () -> engines);
+                () -> engines,
+                () -> null);
     }
 }

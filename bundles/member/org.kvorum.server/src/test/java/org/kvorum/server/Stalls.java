@@ -23,7 +23,7 @@ final class Stalls implements AutoCloseable {
 
     /** Prepares the members that start after this call. */
     Stalls(LocalCluster cluster) {
-        this.cluster = cluster.with(parts -> parts.in(recording(parts.environment())));
+        this.cluster = cluster.with(parts -> parts.with(recording(parts.environment())));
     }
 
     private Environment recording(Environment real) {

@@ -45,6 +45,7 @@ import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.start.Parts;
 
 /** Members that stop during an operation leave no open files and no running threads. */
 final class StoppingTest {
@@ -321,20 +322,7 @@ final class StoppingTest {
 
     private static Parts with(
             Parts parts, StorageEngine engine, WalFactory wals, KvStoreFactory stores, WatchHubFactory watches) {
-        return new Parts(
-                parts.environment(),
-                engine,
-                parts.backends(),
-                wals,
-                stores,
-                parts.lessors(),
-                watches,
-                parts.memberships(),
-                parts.auths(),
-                parts.transports(),
-                parts.databases(),
-                parts.metrics(),
-                parts.engines());
+        return parts.with(engine).with(wals).with(stores).with(watches);
     }
 
     private record ChangedWals(WalFactory wals, UnaryOperator<Wal> change) implements WalFactory {

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
@@ -49,6 +50,7 @@ final class Compactor {
     private final EventLoop loop;
     private final CompactionHashes hashes;
     private final StoreSeries series;
+    private final FailPoints failPoints;
     private final AtomicInteger unfinished = new AtomicInteger();
     private final Set<Job> waiting = ConcurrentHashMap.newKeySet();
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -62,7 +64,9 @@ final class Compactor {
             KvOptions options,
             EventLoop loop,
             CompactionHashes hashes,
-            StoreSeries series) {
+            StoreSeries series,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.series = series;
         this.backend = backend;
         this.published = published;
@@ -181,14 +185,14 @@ final class Compactor {
         if (closed) {
             return;
         }
-        FailPoint.COMPACT_AFTER_ACQUIRED_BATCH_TX_LOCK.reach();
+        failPoints.reach(FailPoint.COMPACT_AFTER_ACQUIRED_BATCH_TX_LOCK);
         var batch = new WriteBatch();
         long start = series.now();
         boolean more = pass.next(batch);
         series.compactedSlice(batch.size(), start);
         if (!more) {
             series.compacted(pass.startNanos);
-            FailPoint.COMPACT_BEFORE_SET_FINISHED_COMPACT.reach();
+            failPoints.reach(FailPoint.COMPACT_BEFORE_SET_FINISHED_COMPACT);
             batch.put(Bucket.META, Restorer.FINISHED_COMPACTION, RevisionKey.start(job.revision));
             if (job.hashed) {
                 hashes.add(new CompactionHash(pass.hasher.hash(), job.previous, job.revision));
@@ -201,16 +205,16 @@ final class Compactor {
                     .addKeyValue("current-db-size-in-use-bytes", backend.sizeInUseBytes())
                     .log("finished scheduled compaction");
             var written = backend.writeBehind(batch);
-            FailPoint.COMPACT_AFTER_SET_FINISHED_COMPACT.reach();
+            failPoints.reach(FailPoint.COMPACT_AFTER_SET_FINISHED_COMPACT);
             unfinished.decrementAndGet();
             complete(job.removed, written);
             return;
         }
-        FailPoint.COMPACT_BEFORE_COMMIT_BATCH.reach();
+        failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_BATCH);
         if (batch.size() > 0) {
             var unusedWrite = backend.writeBehind(batch);
         }
-        FailPoint.COMPACT_AFTER_COMMIT_BATCH.reach();
+        failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_BATCH);
         Runnable next = () -> loop.schedule(options.compactionSleepInterval(), () -> slice(pass, number + 1));
         if (number % SLICES_AHEAD == 0) {
             var unused = backend.commit().whenComplete((done, failure) -> {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.ErrorCode;
@@ -33,6 +34,7 @@ final class MvccStore implements KvStore {
     private final Backend backend;
     private final StoreSeries series;
     private final LeaseBook leases;
+    private final FailPoints failPoints;
     private final OpenReads openReads = new OpenReads();
     private final Records records;
     private final RangeReads reads;
@@ -69,7 +71,9 @@ final class MvccStore implements KvStore {
             KvOptions options,
             EventLoop backgroundLoop,
             StoreSeries series,
-            long pairsBytesMax) {
+            long pairsBytesMax,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.series = series;
         this.backend = backend;
         this.leases = leases;
@@ -93,7 +97,8 @@ final class MvccStore implements KvStore {
     }
 
     private Compactor newCompactor() {
-        return new Compactor(backend, this::published, openReads, options, backgroundLoop, compactionHashes, series);
+        return new Compactor(
+                backend, this::published, openReads, options, backgroundLoop, compactionHashes, series, failPoints);
     }
 
     private void resumeCompaction(Restorer.Restored restored) {
@@ -244,14 +249,15 @@ final class MvccStore implements KvStore {
         if (writer.root() != before.root()
                 || writer.revision() != before.revision()
                 || compactRevision != before.compactRevision()) {
-            FailPoint.BEFORE_WRITEBACK_BUF.reach();
+            failPoints.reach(FailPoint.BEFORE_WRITEBACK_BUF);
             published = new PublishedState(writer.freeze(), writer.revision(), compactRevision);
-            FailPoint.AFTER_WRITEBACK_BUF.reach();
+            failPoints.reach(FailPoint.AFTER_WRITEBACK_BUF);
             indexBytes = writer.indexBytes();
         }
         if (!unpublishedJobs.isEmpty()) {
-            FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT.reach();
-            var unused = backend.commit().thenRun(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT::reach);
+            failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT);
+            var unused =
+                    backend.commit().thenRun(() -> failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_SCHEDULED_COMPACT));
             unpublishedJobs.forEach(compactor::start);
             unpublishedJobs.clear();
         }

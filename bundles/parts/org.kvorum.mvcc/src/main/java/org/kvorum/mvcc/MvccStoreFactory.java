@@ -3,6 +3,7 @@ package org.kvorum.mvcc;
 
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
@@ -16,15 +17,18 @@ public final class MvccStoreFactory implements KvStoreFactory {
     private static final long PAIRS_BYTES_MAX = 64 << 10;
 
     private final StoreSeries series;
+    private final FailPoints failPoints;
 
     /** Creates a factory whose stores record no metrics. */
     public MvccStoreFactory() {
         series = StoreSeries.none();
+        failPoints = FailPoints.NONE;
     }
 
     /** Creates a factory whose stores record metrics. */
     public MvccStoreFactory(Metrics metrics, Environment environment) {
         series = new StoreSeries(metrics, environment.ticker(), environment.clock());
+        failPoints = environment.failPoints();
     }
 
     @Override
@@ -34,6 +38,6 @@ public final class MvccStoreFactory implements KvStoreFactory {
 
     @Override
     public KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop backgroundLoop) {
-        return new MvccStore(backend, leases, options, backgroundLoop, series, PAIRS_BYTES_MAX);
+        return new MvccStore(backend, leases, options, backgroundLoop, series, PAIRS_BYTES_MAX, failPoints);
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvEvent;
@@ -49,7 +50,8 @@ final class Bench {
                         compactionBatchLimit, Duration.ofMillis(1), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20),
                 loop,
                 StoreSeries.none(),
-                pairsBytesMax);
+                pairsBytesMax,
+                FailPoints.NONE);
         store.addListener((revision, events) -> told.add(revision + ": " + text(events)));
     }
 

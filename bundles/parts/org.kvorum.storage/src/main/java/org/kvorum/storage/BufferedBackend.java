@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
@@ -38,6 +39,7 @@ public final class BufferedBackend implements Backend {
     private final EventLoop commitLoop;
     private final BackendSeries series;
     private final Consumer<DamagedStoreException> damage;
+    private final FailPoints failPoints;
     private final ReentrantLock engineLock = new ReentrantLock();
     private final WriteBuffers buffers;
 
@@ -64,7 +66,7 @@ public final class BufferedBackend implements Backend {
 
     /** Opens a backend that records no metrics. It closes the store. */
     public BufferedBackend(Store store, boolean durable, BackendOptions options, EventLoop commitLoop) {
-        this(store, durable, options, commitLoop, BackendSeries.none(), damage -> {});
+        this(store, durable, options, commitLoop, BackendSeries.none(), damage -> {}, FailPoints.NONE);
     }
 
     BufferedBackend(
@@ -73,7 +75,9 @@ public final class BufferedBackend implements Backend {
             BackendOptions options,
             EventLoop commitLoop,
             BackendSeries series,
-            Consumer<DamagedStoreException> damage) {
+            Consumer<DamagedStoreException> damage,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.damage = damage;
         this.durable = durable;
         this.options = options;
@@ -207,7 +211,7 @@ public final class BufferedBackend implements Backend {
     @Override
     public CompletableFuture<Void> defragment() {
         for (var point : List.of(FailPoint.DEFRAG_OPEN_FILE_ERROR, FailPoint.DEFRAGDB_FAIL)) {
-            var failure = point.failure();
+            var failure = failPoints.failure(point);
             if (failure != null) {
                 return CompletableFuture.failedFuture(new StorageException(failure));
             }
@@ -379,13 +383,13 @@ public final class BufferedBackend implements Backend {
     private void flush(Buffer buffer) {
         try {
             long start = series.now();
-            FailPoint.BEFORE_START_DB_TXN.reach();
-            var batch = Flush.batch(buffer, accounts, buffers.state().engine().view());
-            FailPoint.AFTER_START_DB_TXN.reach();
+            failPoints.reach(FailPoint.BEFORE_START_DB_TXN);
+            var batch = Flush.batch(buffer, accounts, buffers.state().engine().view(), failPoints);
+            failPoints.reach(FailPoint.AFTER_START_DB_TXN);
             long prepared = series.now();
-            FailPoint.BEFORE_COMMIT.reach();
+            failPoints.reach(FailPoint.BEFORE_COMMIT);
             store.store().write(batch);
-            FailPoint.AFTER_COMMIT.reach();
+            failPoints.reach(FailPoint.AFTER_COMMIT);
             series.written(prepared);
             follow(batch);
             series.committed(start);
@@ -497,14 +501,14 @@ public final class BufferedBackend implements Backend {
         engineLock.lock();
         try {
             buffers.checkUsable();
-            FailPoint.DEFRAG_BEFORE_COPY.reach();
+            failPoints.reach(FailPoint.DEFRAG_BEFORE_COPY);
             long counted = fileBytes() - temporaryBytes;
             temporaryBytes = 0;
             if (store.store().reclaim()) {
                 temporaryBytes = Math.max(0, fileBytes() - counted);
                 return true;
             }
-            FailPoint.DEFRAG_BEFORE_RENAME.reach();
+            failPoints.reach(FailPoint.DEFRAG_BEFORE_RENAME);
             accounts.shrink();
             // In a file that counts itself, this write would only take new pages. The next commit stores the counters.
             if (store.store().databaseSize().isEmpty()) {

@@ -4,6 +4,7 @@ package org.kvorum.storage;
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.BackendOptions;
@@ -16,15 +17,18 @@ import org.osgi.service.component.annotations.Component;
 @Component
 public final class BufferedBackendFactory implements BackendFactory {
     private final BackendSeries series;
+    private final FailPoints failPoints;
 
     /** Creates a factory whose backends record no metrics. */
     public BufferedBackendFactory() {
         series = BackendSeries.none();
+        failPoints = FailPoints.NONE;
     }
 
     /** Creates a factory whose backends record metrics. */
     public BufferedBackendFactory(Metrics metrics, Environment environment) {
         series = new BackendSeries(metrics, environment.ticker());
+        failPoints = environment.failPoints();
     }
 
     @Override
@@ -39,6 +43,6 @@ public final class BufferedBackendFactory implements BackendFactory {
             BackendOptions options,
             EventLoop commitLoop,
             Consumer<DamagedStoreException> damage) {
-        return new BufferedBackend(store, durable, options, commitLoop, series, damage);
+        return new BufferedBackend(store, durable, options, commitLoop, series, damage, failPoints);
     }
 }

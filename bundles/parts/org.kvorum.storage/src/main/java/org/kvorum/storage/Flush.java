@@ -3,6 +3,7 @@ package org.kvorum.storage;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -21,7 +22,7 @@ final class Flush {
      * Returns the writes of the buffer by bucket and key, then the write-behind batches, then the index and the
      * counters.
      */
-    static WriteBatch batch(Buffer buffer, Accounts accounts, StoreView stored) {
+    static WriteBatch batch(Buffer buffer, Accounts accounts, StoreView stored, FailPoints failPoints) {
         var flush = new Flush(accounts);
         var applied = buffer.applied();
         Accounts.Lookup inStore = (bucket, key) -> bytes(key, stored.get(bucket, key));
@@ -40,9 +41,9 @@ final class Flush {
             });
         }
         if (applied != null) {
-            FailPoint.COMMIT_BEFORE_PRE_COMMIT_HOOK.reach();
+            failPoints.reach(FailPoint.COMMIT_BEFORE_PRE_COMMIT_HOOK);
             applied.writeTo(flush.batch);
-            FailPoint.COMMIT_AFTER_PRE_COMMIT_HOOK.reach();
+            failPoints.reach(FailPoint.COMMIT_AFTER_PRE_COMMIT_HOOK);
         }
         accounts.writeTo(flush.batch, applied);
         return flush.batch;

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalOptions;
@@ -34,6 +35,7 @@ final class FileWal implements Wal {
     private final FrameEncoder encoder;
     private final Bytes metadata;
     private final WalSeries series;
+    private final FailPoints failPoints;
     private Segment tail;
     private SyncWindow unsynced = new SyncWindow();
     private SegmentName tailName;
@@ -52,7 +54,9 @@ final class FileWal implements Wal {
             Segment tail,
             Bytes metadata,
             End end,
-            WalSeries series) {
+            WalSeries series,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.series = series;
         this.disk = disk;
         this.options = options;
@@ -108,9 +112,9 @@ final class FileWal implements Wal {
 
     @Override
     public void sync() throws IOException {
-        FailPoint.WAL_BEFORE_SYNC.reach();
+        failPoints.reach(FailPoint.WAL_BEFORE_SYNC);
         guard(this::syncTail);
-        FailPoint.WAL_AFTER_SYNC.reach();
+        failPoints.reach(FailPoint.WAL_AFTER_SYNC);
     }
 
     private void beginWrite() throws IOException {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
@@ -33,15 +34,18 @@ public final class FileWalFactory implements WalFactory {
     private static final int COPY_BYTES = 1 << 20;
 
     private final WalSeries series;
+    private final FailPoints failPoints;
 
     /** Creates a factory whose logs record no metrics. */
     public FileWalFactory() {
         series = WalSeries.none();
+        failPoints = FailPoints.NONE;
     }
 
     /** Creates a factory whose logs record metrics. */
     public FileWalFactory(Metrics metrics, Environment environment) {
         series = new WalSeries(metrics, environment.ticker());
+        failPoints = environment.failPoints();
     }
 
     @Override
@@ -81,7 +85,7 @@ public final class FileWalFactory implements WalFactory {
             }
             segment.renamed(named);
             var end = new FileWal.End(SegmentName.FIRST, crc, hardState, entries.size());
-            return new FileWal(disk, options, locks, segment, metadata, end, series);
+            return new FileWal(disk, options, locks, segment, metadata, end, series, failPoints);
         } catch (IOException e) {
             giveUp(segment, locks, e);
             throw e;
@@ -154,7 +158,7 @@ public final class FileWalFactory implements WalFactory {
                 }
             });
             var end = new FileWal.End(last, crc, content.hardState(), content.lastIndex());
-            var wal = new FileWal(disk, options, locks, segment, content.metadata(), end, series);
+            var wal = new FileWal(disk, options, locks, segment, content.metadata(), end, series, failPoints);
             return new WalRecovery(
                     wal, content.metadata(), content.hardState(), content.entries(), content.snapshots());
         } catch (IOException e) {

@@ -20,7 +20,13 @@ class CleaningTest {
         void leavesNoKeyAndNoLease(URI endpoint) throws Exception {
             try (var client = Jetcd.client(endpoint)) {
                 assertThat(Jetcd.get(client.getKVClient(), "leftover")).isEmpty();
-                assertThat(kvorum.cluster().member().server().member().leases().leases())
+                assertThat(kvorum.cluster()
+                                .member()
+                                .server()
+                                .member()
+                                .leases()
+                                .lessor()
+                                .leases())
                         .isEmpty();
                 long lease = client.getLeaseClient().grant(60).get().getID();
                 var leased = PutOption.builder().withLeaseId(lease).build();

@@ -118,7 +118,8 @@ final class OneDoorTest {
                 .build();
         var member = server.member();
         for (var user : List.of("root", "slow", "eve")) {
-            member.proposeWithPassword(user, hash -> new AuthCommand.UserAdd(user, false, hash), Caller.process())
+            member.users()
+                    .proposeWithPassword(user, hash -> new AuthCommand.UserAdd(user, false, hash), Caller.process())
                     .get();
         }
         for (var command : List.of(
@@ -132,13 +133,16 @@ final class OneDoorTest {
         }
         var large =
                 new PutRequest(Bytes.utf8("/customer/acme/a"), Bytes.wrap(new byte[100_000]), 0, false, false, false);
-        member.propose(large, member.auth().identify(token("slow"), "")).get();
+        member.propose(large, member.users().auth().identify(token("slow"), "")).get();
     }
 
     private String token(String user) throws Exception {
         return user.isEmpty()
                 ? ""
-                : server.member().authenticate(user, user, Caller.process()).get();
+                : server.member()
+                        .users()
+                        .authenticate(user, user, Caller.process())
+                        .get();
     }
 
     @AfterEach

@@ -15,7 +15,6 @@ import org.kvorum.config.Notice;
 import org.kvorum.config.Outcome;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.config.SystemHost;
-import org.kvorum.launcher.failpoints.FailPoints;
 import org.kvorum.launcher.framework.Container;
 import org.kvorum.launcher.framework.Distribution;
 import org.kvorum.launcher.framework.LifecycleListener;
@@ -150,7 +149,6 @@ public final class Main {
         warnIfReadableByOthers(Path.of(config.get(Setting.DATA_DIR)));
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
-            FailPoints.install(System.getenv());
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var trust = new TrustedPaths(home);

@@ -82,7 +82,7 @@ final class Candidates {
 
     private List<String> engines() {
         return targets.members().values().stream()
-                .flatMap(member -> member.storage().engines().stream())
+                .flatMap(member -> member.maintenance().storage().engines().stream())
                 .distinct()
                 .sorted()
                 .toList();

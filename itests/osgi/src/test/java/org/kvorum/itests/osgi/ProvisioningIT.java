@@ -11,6 +11,7 @@ import org.kvorum.api.auth.Access;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.storage.StorageEngine;
@@ -63,7 +64,7 @@ public class ProvisioningIT extends ContainerFixture {
     @Test
     public void portsAreSharedWithOtherBundles() throws Exception {
         assertThat(await(Member.class)).isNotNull();
-        assertThat(await(MemberDefinition.class).current().text("name")).isEqualTo("m");
+        assertThat(await(MemberDefinition.class).current().get(Setting.NAME)).isEqualTo("m");
         assertThat(names(StorageEngine.class, StorageEngine.NAME)).contains("bbolt", "xodus", "memory");
         assertThat(names(Discovery.class, Discovery.MODE)).contains("static", "dns", "etcd");
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberStatus;
@@ -53,8 +54,8 @@ final class Calls {
         var member = recorder(Member.class);
         var environment = recorder(Environment.class);
         return List.of(
-                new KvService(member, 128, 1 << 20),
-                new WatchService(member, new WatchTimes(Metrics.none(), () -> 0)),
+                new KvService(member, 128, 1 << 20, FailPoints.NONE),
+                new WatchService(member, new WatchTimes(Metrics.none(), () -> 0), FailPoints.NONE),
                 new LeaseService(member, random),
                 new ClusterService(member),
                 new MaintenanceService(member, Member.ETCD_VERSION),

@@ -20,6 +20,7 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.LongMessage;
@@ -29,7 +30,6 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
-import org.kvorum.api.telemetry.Tracing;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestBytes;
@@ -69,6 +69,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     private final Member member;
     private final SlowCalls slowCalls;
+    private final MemberDiagnostics diagnostics;
     private final Metrics.Counter requests;
     private final Metrics.Counter streamFailures;
     private final Map<String, CounterSeries> unaryByVersion = new ConcurrentHashMap<>();
@@ -92,6 +93,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     public MemberGate(Member member, Metrics metrics, SlowCalls slowCalls, EventLoop loop, Duration electionTimeout) {
         this.member = member;
         this.slowCalls = slowCalls;
+        this.diagnostics = member.diagnostics();
         this.loop = loop;
         this.electionTimeout = electionTimeout;
         this.requests = metrics.counter(
@@ -112,14 +114,16 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     @Override
     public void handle(
             MountedMethod mounted, RpcMethod.Unary method, RpcContext context, Bytes request, UnaryReply reply) {
-        var span = Tracing.isOn()
-                ? Tracing.request(
-                        mounted.fullName(), context.metadata("traceparent").orElse(""))
-                : null;
+        var tracer = diagnostics.tracer();
+        var span = tracer == null
+                ? null
+                : tracer.request(
+                        mounted.fullName(), context.metadata("traceparent").orElse(""));
         if (span == null) {
             accept(mounted, method, context, request, reply);
         } else {
-            Tracing.handle(span, () -> accept(mounted, method, context, request, new TracedReply(reply, span)));
+            Objects.requireNonNull(context.caller().call()).trace(span.context());
+            accept(mounted, method, context, request, new TracedReply(reply, span));
         }
     }
 
@@ -183,7 +187,8 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     /** Returns a call as the admission sees it, unless the handler passes it to the member itself. */
     private static Request request(MountedMethod method) {
         var name = method.fullName();
-        return Request.withoutKeys(new Method(name, !READ_ONLY.contains(name), method.method().access()), "");
+        return Request.withoutKeys(
+                new Method(name, !READ_ONLY.contains(name), method.method().access()), "");
     }
 
     @Override

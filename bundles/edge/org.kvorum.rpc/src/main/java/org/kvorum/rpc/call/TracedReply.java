@@ -4,11 +4,11 @@ package org.kvorum.rpc.call;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
-import org.kvorum.api.telemetry.Tracing;
+import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
 
 /** Ends the span of a request when it is answered. */
-record TracedReply(UnaryReply reply, Tracing.Span span) implements UnaryReply {
+record TracedReply(UnaryReply reply, Tracer.Span span) implements UnaryReply {
     @Override
     public void send(Bytes response) {
         reply.send(response);

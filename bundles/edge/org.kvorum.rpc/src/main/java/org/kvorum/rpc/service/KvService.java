@@ -4,6 +4,7 @@ package org.kvorum.rpc.service;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Access;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
@@ -32,9 +33,11 @@ public final class KvService implements RpcService {
     private final LongResponses longResponses;
     private final RequestChecks checks;
     private final long requestBytesMax;
+    private final FailPoints failPoints;
 
     /** Creates the service. */
-    public KvService(Member member, int txnOpsMax, long requestBytesMax) {
+    public KvService(Member member, int txnOpsMax, long requestBytesMax, FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.member = member;
         this.headers = new Headers(member);
         this.responses = new Responses(headers);
@@ -55,7 +58,8 @@ public final class KvService implements RpcService {
                 new RpcMethod.ServerStreaming(
                         Method.RANGE_STREAM.name(),
                         Access.CHECKED_BY_METHOD,
-                        (context, out) -> new RangeStream(member, responses, requestBytesMax, context, out)),
+                        (context, out) ->
+                                new RangeStream(member, responses, requestBytesMax, context, out, failPoints)),
                 Calls.passed(Method.PUT, this::put),
                 Calls.passed(Method.DELETE_RANGE, this::deleteRange),
                 Calls.passed(Method.TXN, this::txn),

@@ -4,6 +4,7 @@ package org.kvorum.rpc.service;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.StatusCode;
@@ -34,6 +35,7 @@ final class RangeStream implements RequestStream {
     private final long chunkBytes;
     private final RpcContext context;
     private final ResponseStream out;
+    private final FailPoints failPoints;
 
     private long chunkKeys = FIRST_KEYS;
     private long sent;
@@ -42,7 +44,14 @@ final class RangeStream implements RequestStream {
     private @Nullable RangeRequest whole;
     private @Nullable RangeRequest waiting;
 
-    RangeStream(Member member, Responses responses, long chunkBytes, RpcContext context, ResponseStream out) {
+    RangeStream(
+            Member member,
+            Responses responses,
+            long chunkBytes,
+            RpcContext context,
+            ResponseStream out,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.member = member;
         this.responses = responses;
         this.chunkBytes = chunkBytes;
@@ -109,7 +118,7 @@ final class RangeStream implements RequestStream {
     }
 
     private void chunk(RangeRequest request, RangeResult.Rows rows) {
-        FailPoint.BEFORE_RANGE_STREAM_CHUNK.reach();
+        failPoints.reach(FailPoint.BEFORE_RANGE_STREAM_CHUNK);
         if (revision == 0) {
             revision = rows.revision();
         }

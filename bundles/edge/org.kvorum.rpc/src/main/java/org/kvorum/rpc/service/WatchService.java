@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
@@ -27,9 +28,11 @@ public final class WatchService implements RpcService {
     private final Member member;
     private final WatchTimes times;
     private final Headers headers;
+    private final FailPoints failPoints;
 
     /** Creates the service. */
-    public WatchService(Member member, WatchTimes times) {
+    public WatchService(Member member, WatchTimes times, FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.times = times;
         this.member = member;
         this.headers = new Headers(member);
@@ -47,7 +50,9 @@ public final class WatchService implements RpcService {
 
     private RequestStream open(RpcContext context, ResponseStream responses) {
         return new Requests(
-                context, member.keys().watches().open(new Sink(context, headers, responses, times)), responses);
+                context,
+                member.keys().watches().open(new Sink(context, headers, responses, times, failPoints)),
+                responses);
     }
 
     /** Passes the requests of a stream to the hub. */
@@ -97,6 +102,7 @@ public final class WatchService implements RpcService {
         private final Headers headers;
         private final ResponseStream responses;
         private final WatchTimes times;
+        private final FailPoints failPoints;
         private List<Bytes> batch = new ArrayList<>(4);
         private int batchBytes;
         private int batchEvents;
@@ -105,7 +111,8 @@ public final class WatchService implements RpcService {
         /** Whether the last attempt to get memory has failed. */
         private volatile boolean shortOfMemory;
 
-        Sink(RpcContext context, Headers headers, ResponseStream responses, WatchTimes times) {
+        Sink(RpcContext context, Headers headers, ResponseStream responses, WatchTimes times, FailPoints failPoints) {
+            this.failPoints = failPoints;
             this.times = times;
             this.context = context;
             this.headers = headers;
@@ -141,7 +148,7 @@ public final class WatchService implements RpcService {
         @Override
         public void flush() {
             if (!batch.isEmpty()) {
-                FailPoint.BEFORE_SEND_WATCH_RESPONSE.reach();
+                failPoints.reach(FailPoint.BEFORE_SEND_WATCH_RESPONSE);
                 long begun = times.now();
                 responses.sendAll(batch);
                 times.sent(begun, batchEvents, batchAnswers);

@@ -46,6 +46,7 @@ import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
@@ -352,7 +353,11 @@ public final class FakeMember
 
     @Override
     public MemberDiagnostics diagnostics() {
-        throw new UnsupportedOperationException();
+        return partly(MemberDiagnostics.class, (method, arguments) -> switch (method) {
+            case "metrics" -> Metrics.none();
+            case "tracer" -> null;
+            default -> throw new UnsupportedOperationException(method);
+        });
     }
 
     @Override

@@ -1,29 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.admission;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.member.Setting;
-import org.kvorum.api.member.StartException;
-import org.kvorum.api.member.Usage;
-import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.policy.Policy;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.server.auth.Permissions;
-import org.kvorum.text.FileFailure;
 
 /**
  * Takes every request through the same steps, by whichever way it has arrived. The caller is known, and the
@@ -37,48 +25,20 @@ import org.kvorum.text.FileFailure;
  * Nothing is counted or looked up for a caller before the first step has passed. Thread-safe; blocks only if the audit
  * policy says so.
  */
-public final class Admission implements AutoCloseable {
+public final class Admission {
     private final Permissions permissions;
     private final Supplier<CompletableFuture<Void>> catchUp;
-    private final Accounts accounts;
-    private final LimitsFile limits;
-    private final @Nullable AuditLog audit;
+    private final Policy policy;
 
     /**
-     * Reads the files of the limits and of the audit policy, and opens the audit log.
+     * Creates the admission.
      *
      * @param catchUp completes when this member has applied everything that was acknowledged before
-     * @throws StartException if one of these files cannot be used
      */
-    public Admission(
-            Permissions permissions,
-            KvStore store,
-            Supplier<CompletableFuture<Void>> catchUp,
-            MemberSettings settings,
-            Environment environment,
-            Metrics metrics) {
+    public Admission(Permissions permissions, Policy policy, Supplier<CompletableFuture<Void>> catchUp) {
         this.permissions = permissions;
+        this.policy = policy;
         this.catchUp = catchUp;
-        this.accounts = new Accounts(
-                permissions, store, environment.ticker(), metrics, settings.get(Setting.METRICS_WITH_NAMES));
-        this.limits = new LimitsFile(accounts::limit, environment);
-        try {
-            limits.open(settings.get(Setting.LIMITS_FILE));
-            var file = settings.get(Setting.AUDIT_LOG);
-            this.audit = file.isEmpty()
-                    ? null
-                    : openAudit(file, AuditPolicy.parse(settings.get(Setting.AUDIT_POLICY)), environment, metrics);
-        } catch (IOException | UncheckedIOException e) {
-            throw new StartException(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private AuditLog openAudit(String file, AuditPolicy policy, Environment environment, Metrics metrics) {
-        try {
-            return new AuditLog(file, policy, permissions, metrics, environment);
-        } catch (IOException e) {
-            throw new StartException("cannot write the audit log " + file + ": " + FileFailure.reason(e), e);
-        }
     }
 
     /**
@@ -91,7 +51,7 @@ public final class Admission implements AutoCloseable {
      */
     public <T> CompletableFuture<T> run(
             Request request, Caller caller, boolean linearizable, Function<Caller, CompletableFuture<T>> action) {
-        var entry = audit == null ? null : audit.begin(request, caller);
+        var entry = policy.audit(request, caller);
         var refusal = permissions.check(request, caller);
         CompletableFuture<T> answer;
         if (refusal == null) {
@@ -101,7 +61,7 @@ public final class Admission implements AutoCloseable {
         } else {
             answer = secondAttempt(request, caller, action);
         }
-        return entry == null ? answer : after(answer, entry::end);
+        return entry == null ? answer : after(answer, entry);
     }
 
     /**
@@ -118,49 +78,29 @@ public final class Admission implements AutoCloseable {
 
     private <T> CompletableFuture<T> withinLimits(
             Request request, Caller caller, Function<Caller, CompletableFuture<T>> action) {
-        Accounts.Hold hold = null;
+        Policy.Completion hold = null;
         CompletableFuture<T> answer;
         try {
-            hold = accounts.charge(request, caller);
+            hold = policy.charge(request, caller);
             answer = action.apply(caller);
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        return hold == null ? answer : after(answer, hold::end);
+        return hold == null ? answer : after(answer, hold);
     }
 
     /** Returns a hub whose watches are admitted. */
     public WatchHub guard(WatchHub hub) {
-        return new AdmittedWatches(hub, this, accounts);
-    }
-
-    /** Returns the counts by user and by prefix. */
-    public List<Usage> usage() {
-        return accounts.usage();
-    }
-
-    /** Applies the settings that can change while the member runs. */
-    public void reconfigure(MemberSettings settings) {
-        limits.change(settings.get(Setting.LIMITS_FILE));
-    }
-
-    /** Writes the last lines of the audit log. */
-    @Override
-    public void close() {
-        limits.close();
-        if (audit != null) {
-            audit.close();
-        }
+        return new AdmittedWatches(hub, this, policy);
     }
 
     /**
      * Returns a future that completes like the answer, but only after the step. So a client never learns the outcome
      * before its limits and the audit log do.
      */
-    private static <T> CompletableFuture<T> after(
-            CompletableFuture<T> answer, BiConsumer<@Nullable Object, @Nullable Throwable> step) {
+    private static <T> CompletableFuture<T> after(CompletableFuture<T> answer, Policy.Completion step) {
         var later = new CompletableFuture<T>();
-        var unused = answer.whenComplete(step).whenComplete((result, failure) -> {
+        var unused = answer.whenComplete(step::end).whenComplete((result, failure) -> {
             if (failure == null) {
                 later.complete(result);
             } else {

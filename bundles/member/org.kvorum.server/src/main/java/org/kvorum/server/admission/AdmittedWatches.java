@@ -9,6 +9,7 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.policy.Policy;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
@@ -20,7 +21,7 @@ import org.kvorum.command.Touch;
 import org.kvorum.server.auth.Permissions;
 
 /** Takes each new watch through the admission, and counts the open ones for the limit of their user. Thread-safe. */
-record AdmittedWatches(WatchHub hub, Admission admission, Accounts accounts) implements WatchHub {
+record AdmittedWatches(WatchHub hub, Admission admission, Policy policy) implements WatchHub {
     @Override
     public WatchStream open(WatchSink sink) {
         var count = new Count(sink);
@@ -56,7 +57,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, Accounts accounts) imp
             var unused = watches.admission
                     .run(request, create.caller(), false, caller -> {
                         if (caller.kind() != Caller.Kind.PROCESS) {
-                            count.add(watches.accounts, caller);
+                            count.add(watches.policy, caller);
                         }
                         next.create(create.by(caller));
                         return CompletableFuture.completedFuture(null);
@@ -101,7 +102,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, Accounts accounts) imp
     /** The watches of one stream. It learns of their ends from the messages. */
     private static final class Count implements WatchSink {
         private final WatchSink next;
-        private @Nullable Account user;
+        private Policy.@Nullable WatchCount user;
         private long open;
 
         /** The watches that were never counted, and whose answers have not come yet. */
@@ -113,9 +114,9 @@ record AdmittedWatches(WatchHub hub, Admission admission, Accounts accounts) imp
             this.next = next;
         }
 
-        synchronized void add(Accounts accounts, Caller caller) {
+        synchronized void add(Policy policy, Caller caller) {
             if (!closed) {
-                user = user == null ? accounts.of(caller) : user;
+                user = user == null ? policy.watchesOf(caller) : user;
                 user.openWatch();
                 open++;
             }

@@ -9,10 +9,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
@@ -20,7 +23,8 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.telemetry.Tracing;
+import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
@@ -81,13 +85,17 @@ public final class Applier {
     private final SkippedEntries skipped;
     private final Proposals<ApplyResult> proposals;
     private final Effects effects;
+    private final FailPoints failPoints;
+    private final Supplier<@Nullable Tracer> tracer;
 
     private final ConcurrentLinkedQueue<Work> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     /** Answers that wait until the batch is visible; loop only. */
     private final List<Answer> answers = new ArrayList<>();
 
-    private volatile long appliedIndex;
+    /** The last entry that is visible; at first, the consistent index of the backend. */
+    private final AtomicLong appliedIndex;
+
     /** The last applied entry. It may not be visible to readers yet. Loop only. */
     private long lastIndex;
 
@@ -113,7 +121,12 @@ public final class Applier {
             CommandExecutor chain,
             SkippedEntries skipped,
             Proposals<ApplyResult> proposals,
-            Effects effects) {
+            Effects effects,
+            AtomicLong appliedIndex,
+            FailPoints failPoints,
+            Supplier<@Nullable Tracer> tracer) {
+        this.failPoints = failPoints;
+        this.tracer = tracer;
         this.loop = loop;
         this.backend = backend;
         this.store = store;
@@ -122,14 +135,9 @@ public final class Applier {
         this.skipped = skipped;
         this.proposals = proposals;
         this.effects = effects;
-        this.appliedIndex = backend.consistentIndex();
-        this.lastIndex = appliedIndex;
+        this.appliedIndex = appliedIndex;
+        this.lastIndex = appliedIndex.get();
         this.lastTerm = backend.consistentTerm();
-    }
-
-    /** Returns the index up to which entries are applied and visible; any thread. */
-    public long appliedIndex() {
-        return appliedIndex;
     }
 
     /** Enqueues committed entries; any thread, but in order. */
@@ -214,7 +222,7 @@ public final class Applier {
         }
         assert entry.index() == lastIndex + 1 : "gap between entries " + lastIndex + " and " + entry.index();
         if (entry.type() == EntryType.NORMAL) {
-            FailPoint.BEFORE_APPLY_ONE_ENTRY_NORMAL.reach();
+            failPoints.reach(FailPoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
             if (entry.data().isEmpty()) {
                 effects.termBegun(entry.index(), entry.term());
             } else {
@@ -237,7 +245,9 @@ public final class Applier {
                     .log("skipped a log entry, as --" + SkippedEntries.FLAG + " says");
             return;
         }
-        var span = Tracing.isOn() ? Tracing.below(Envelope.trace(entry.data()), "apply") : null;
+        var current = tracer.get();
+        var trace = current == null ? Bytes.EMPTY : Envelope.trace(entry.data());
+        var span = current == null || trace.isEmpty() ? null : current.below(trace, "apply");
         try {
             applyCommand(Envelope.decode(entry.data()), entry.index());
             if (span != null) {
@@ -269,7 +279,7 @@ public final class Applier {
                     + " is a raftpb.ConfChangeV2, which no version of etcd writes; this version does"
                     + " not know how to apply it");
         }
-        FailPoint.BEFORE_APPLY_ONE_CONF_CHANGE.reach();
+        failPoints.reach(FailPoint.BEFORE_APPLY_ONE_CONF_CHANGE);
         var change = RaftCodec.decodeConfChange(entry.data());
         Optional<ErrorCode> refusal = membership.validate(change);
         if (refusal.isEmpty()) {
@@ -297,8 +307,8 @@ public final class Applier {
     private void publish() {
         store.publish();
         compactIndexSoon();
-        appliedIndex = lastIndex;
-        effects.applied(appliedIndex, lastTerm, bytes);
+        appliedIndex.set(lastIndex);
+        effects.applied(lastIndex, lastTerm, bytes);
         bytes = 0;
         for (var answer : answers) {
             var waiting = proposals.take(answer.requestId());

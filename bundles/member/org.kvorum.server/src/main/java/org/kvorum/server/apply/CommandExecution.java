@@ -25,6 +25,7 @@ import org.kvorum.command.LegacyRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.raft.Outcome;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;

@@ -10,6 +10,7 @@ import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.raft.Outcome;
 
 /** Refuses changes of keys and leases while the corrupt alarm of any member is active. */
 public record CorruptGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {

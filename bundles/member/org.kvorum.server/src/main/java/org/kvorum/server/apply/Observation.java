@@ -10,6 +10,7 @@ import org.kvorum.command.Envelope;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.RequestText;
+import org.kvorum.raft.Outcome;
 
 /** Counts and times the commands of the next executor, and reports slow ones. Apply loop only. */
 public final class Observation implements CommandExecutor {

@@ -3,6 +3,7 @@ package org.kvorum.server.apply;
 
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.command.Envelope;
+import org.kvorum.raft.Outcome;
 
 /**
  * Checks the quota. A committed command that exceeds it is applied nevertheless, because every member must apply it.

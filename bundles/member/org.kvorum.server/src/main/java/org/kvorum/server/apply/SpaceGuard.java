@@ -3,6 +3,7 @@ package org.kvorum.server.apply;
 
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.command.Envelope;
+import org.kvorum.raft.Outcome;
 
 /** Refuses commands that add data while the space alarm of any member is active. */
 public record SpaceGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {

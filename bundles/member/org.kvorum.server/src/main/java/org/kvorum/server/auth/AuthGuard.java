@@ -3,6 +3,7 @@ package org.kvorum.server.auth;
 
 import org.kvorum.api.auth.Caller;
 import org.kvorum.command.Envelope;
+import org.kvorum.raft.Outcome;
 import org.kvorum.server.apply.CommandExecutor;
 
 /**

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
+import org.kvorum.server.runtime.FairQueue;
 
 /**
  * Logs users in. Hashing a password takes long, so it has a loop of its own, which starts with the first login.
@@ -34,7 +36,10 @@ public final class Logins implements AutoCloseable {
     private final Supplier<CompletableFuture<Void>> linearizableRead;
     private final Function<Command, CompletableFuture<ApplyResult>> propose;
     private final Supplier<EventLoop> newLoop;
-    private final LoginQueue<Job<?>> waiting = new LoginQueue<>(WAITING_MAX);
+
+    /** By host and user name: wrong passwords delay only the logins for the same name from the same host. */
+    private final FairQueue<Job<?>> waiting = new FairQueue<>(WAITING_MAX);
+
     private @Nullable EventLoop loop;
     private boolean closed;
 
@@ -93,11 +98,7 @@ public final class Logins implements AutoCloseable {
 
     private record Job<T>(Callable<T> work, CompletableFuture<T> result) {
         void run() {
-            try {
-                result.complete(work.call());
-            } catch (Exception e) {
-                result.completeExceptionally(e);
-            }
+            Futures.complete(result, work);
         }
     }
 

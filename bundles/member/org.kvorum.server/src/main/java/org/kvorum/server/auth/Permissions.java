@@ -59,7 +59,7 @@ public record Permissions(AuthStore auth, Lessor lessor) {
             } else if (auth.checkRoot(caller) != null) {
                 // A transaction may name the same lease, with its many keys, in many puts.
                 leases = leases == null ? new HashSet<>() : leases;
-                refusal = leases.add(touch) ? checkAll(touch.kind(), keys(touch), caller) : null;
+                refusal = leases.add(touch) ? checkAll(touch.kind(), lessor.keysOf(touch), caller) : null;
             }
             if (refusal != null) {
                 return refusal;
@@ -87,21 +87,6 @@ public record Permissions(AuthStore auth, Lessor lessor) {
 
     private @Nullable ErrorCode check(Touch.Kind kind, KeyRange keys, Caller caller) {
         return kind == Touch.Kind.READ ? auth.checkRead(caller, keys) : auth.checkWrite(caller, keys);
-    }
-
-    /** Returns the keys of a touch; for a lease, those that are attached now. */
-    public List<KeyRange> keys(Touch touch) {
-        return touch.lease() == 0
-                ? List.of(touch.keys())
-                : lessor.lookup(touch.lease()).stream()
-                        .flatMap(lease -> lease.keys().stream())
-                        .map(KeyRange::single)
-                        .toList();
-    }
-
-    /** Returns whether authentication is enabled, and the caller has not shown who it is. */
-    public boolean isStranger(Caller caller) {
-        return auth.checkUser(caller) != null;
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
@@ -116,7 +117,7 @@ public final class Joining {
                 awaitVersion();
                 return;
             }
-            var cause = error.getCause() == null ? error : error.getCause();
+            var cause = Futures.unwrap(error);
             if (!stopped && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
                 LOG.atWarn()
                         .addKeyValue("error", cause.getMessage())

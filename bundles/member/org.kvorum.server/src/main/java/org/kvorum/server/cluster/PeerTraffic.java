@@ -4,6 +4,7 @@ package org.kvorum.server.cluster;
 import java.util.function.Consumer;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.bytes.WireFormatException;
@@ -22,13 +23,16 @@ public final class PeerTraffic implements PeerHandler {
     private final ConsensusLoop consensus;
     private final Membership membership;
     private final Consumer<Throwable> failure;
+    private final FailPoints failPoints;
 
     /**
      * Creates the handler.
      *
      * @param failure called with the reason if the member must stop
      */
-    public PeerTraffic(ConsensusLoop consensus, Membership membership, Consumer<Throwable> failure) {
+    public PeerTraffic(
+            ConsensusLoop consensus, Membership membership, Consumer<Throwable> failure, FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.consensus = consensus;
         this.membership = membership;
         this.failure = failure;
@@ -36,7 +40,7 @@ public final class PeerTraffic implements PeerHandler {
 
     @Override
     public boolean process(Message message) {
-        if (message instanceof Message.Heartbeat && FailPoint.RAFT_DROP_HEARTBEAT.failure() != null) {
+        if (message instanceof Message.Heartbeat && failPoints.failure(FailPoint.RAFT_DROP_HEARTBEAT) != null) {
             return true;
         }
         if (message instanceof Message.Propose forwarded) {

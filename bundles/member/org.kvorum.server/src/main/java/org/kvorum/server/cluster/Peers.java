@@ -26,20 +26,27 @@ public final class Peers {
     private final long memberId;
     private final Membership membership;
     private final LongSupplier leader;
-    private final Transport transport;
     private final Metrics.Gauge known;
+
+    /** Set once, before the member starts. */
+    @SuppressWarnings("NullAway.Init")
+    private Transport transport;
 
     /**
      * Creates the peers without connecting to them.
      *
      * @param leader returns the leader, 0 for none
      */
-    public Peers(long memberId, Membership membership, LongSupplier leader, Transport transport, Metrics metrics) {
+    public Peers(long memberId, Membership membership, LongSupplier leader, Metrics metrics) {
         this.memberId = memberId;
         this.membership = membership;
         this.leader = leader;
-        this.transport = transport;
         this.known = metrics.gauge("etcd_network_known_peers", "The current number of known peers.", "Local", "Remote");
+    }
+
+    /** Sets the transport, which can only be opened when the code that answers its requests exists. */
+    public void attach(Transport opened) {
+        transport = opened;
     }
 
     public Transport transport() {

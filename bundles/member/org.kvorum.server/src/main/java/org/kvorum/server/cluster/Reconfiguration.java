@@ -12,6 +12,7 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberChange;
@@ -41,6 +42,7 @@ public final class Reconfiguration {
     private final RequestIds ids;
     private final EventLoop loop;
     private final InstantSource clock;
+    private final FailPoints failPoints;
 
     /** Proposes changes of the membership. */
     @FunctionalInterface
@@ -63,7 +65,9 @@ public final class Reconfiguration {
             Proposals<ApplyResult> proposals,
             RequestIds ids,
             EventLoop loop,
-            InstantSource clock) {
+            InstantSource clock,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.membership = membership;
         this.changes = changes;
         this.guard = guard;
@@ -85,7 +89,7 @@ public final class Reconfiguration {
     /** Removes a member. */
     public CompletableFuture<MemberChange> remove(long id) {
         var refusal = guard.againstRemoval(id);
-        FailPoint.AFTER_IS_MEMBER_EXIST.reach();
+        failPoints.reach(FailPoint.AFTER_IS_MEMBER_EXIST);
         return unless(refusal, () -> new ConfChange(ids.next(), ConfChangeType.REMOVE_NODE, id, Bytes.EMPTY));
     }
 

@@ -4,22 +4,31 @@ package org.kvorum.server.framework;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.telemetry.MetricsRelay;
-import org.kvorum.server.MemberStarter;
-import org.kvorum.server.PartFactories;
-import org.kvorum.server.Parts;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.server.MemberStart;
+import org.kvorum.server.RunningMember;
 import org.kvorum.server.cluster.RemovedException;
+import org.kvorum.server.start.Parts;
 import org.kvorum.server.state.EngineRecord;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -45,12 +54,14 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private static final int FAILED = 1;
 
     private final BundleContext context;
-    private final PartFactories parts;
+    private final PartSource parts;
     private final IntConsumer exit;
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
     private final MetricsRelay metrics = new MetricsRelay();
-    private final MetricsTracker registries;
+    private final MemberService<Metrics> registries;
+    private final MemberService<Tracer> tracers;
+    private volatile @Nullable Tracer tracer;
     private final EventLoop watchdog;
 
     /**
@@ -61,11 +72,11 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private final Object lock = new Object();
     private MemberSettings config;
-    private @Nullable FoundersSearch search;
+    private @Nullable TrackedDiscovery search;
     /** The engine of the last start. */
     private String inUse = "";
 
-    private MemberStarter.@Nullable Started started;
+    private @Nullable MemberStart started;
     private @Nullable ServiceRegistration<Member> registration;
 
     private volatile boolean removed;
@@ -78,15 +89,16 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Whether the data directory cannot be read. This is reported once, not for each engine. */
     private boolean refused;
 
-    private MemberRun(BundleContext context, PartFactories parts, MemberSettings config, IntConsumer exit) {
+    private MemberRun(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         this.context = context;
         this.parts = parts;
         this.config = config;
         this.exit = exit;
-        this.disk = parts.environment().disk();
-        this.watchdog = parts.environment().newEventLoop("kvorum-start", this::broken);
+        this.disk = parts.part(Environment.class).disk();
+        this.watchdog = parts.part(Environment.class).newEventLoop("kvorum-start", this::broken);
         this.engines = new ServiceTracker<>(context, StorageEngine.class, this);
-        this.registries = new MetricsTracker(context, name(), metrics);
+        this.registries = new MemberService<>(context, Metrics.class, name(), metrics::aim);
+        this.tracers = new MemberService<>(context, Tracer.class, name(), now -> tracer = now);
     }
 
     /**
@@ -94,9 +106,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
      *
      * @param exit called with an exit status if the member fails or is removed from its cluster
      */
-    static MemberRun begin(BundleContext context, PartFactories parts, MemberSettings config, IntConsumer exit) {
+    static MemberRun begin(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         var run = new MemberRun(context, parts, config, exit);
         run.registries.open();
+        run.tracers.open();
         run.engines.open();
         run.watchdog.schedule(PATIENCE, run::reportMissing);
         return run;
@@ -108,12 +121,12 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     /** Transfers the leadership, because the process is about to end. Blocks. */
     void handOver() {
-        MemberStarter.Started running;
+        running().ifPresent(RunningMember::handOver);
+    }
+
+    private Optional<RunningMember> running() {
         synchronized (lock) {
-            running = started;
-        }
-        if (running != null) {
-            running.handOver().run();
+            return started == null ? Optional.empty() : started.running();
         }
     }
 
@@ -121,9 +134,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     void reconfigure(MemberSettings next) {
         synchronized (lock) {
             config = next;
-            if (started != null) {
-                started.reconfigure().accept(next);
-            }
+            running().ifPresent(member -> member.reconfigure(next));
         }
     }
 
@@ -140,9 +151,18 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private void offer(StorageEngine engine) {
         synchronized (lock) {
-            if (started == null && search == null && !refused && !closing && isWanted(engine)) {
+            if (started == null && !refused && !closing && isWanted(engine)) {
                 inUse = engine.name();
-                begin(parts.with(engine, metrics, this::engines));
+                var complete = Parts.of(parts, engine, this::engines, metrics, () -> tracer);
+                var start = MemberStart.begin(complete, config, this::discover, this::broken);
+                started = start;
+                var unused = start.ready().whenComplete((member, failure) -> {
+                    if (failure == null) {
+                        watchdog.execute(() -> register(start, member));
+                    } else {
+                        notStarted(Futures.unwrap(failure));
+                    }
+                });
             }
         }
     }
@@ -164,9 +184,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private String engineInUse() {
         synchronized (lock) {
-            return started == null
-                    ? inUse
-                    : started.member().maintenance().storage().engine();
+            return running()
+                    .map(member -> member.maintenance().storage().engine())
+                    .orElse(inUse);
         }
     }
 
@@ -188,59 +208,21 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         context.ungetService(reference);
     }
 
-    /** Starts the member at once if it has a log, otherwise after the discovery of the founders. */
-    private void begin(Parts complete) {
-        try {
-            if (MemberStarter.hasLog(complete, config)) {
-                start(complete, config);
-                return;
-            }
-            var searching = new FoundersSearch(
-                    context,
-                    MemberStarter.question(complete, config, watchdog),
-                    (asked, founders) -> found(asked, complete, founders),
-                    this::notFound);
-            search = searching;
-            searching.begin();
-        } catch (StartException e) {
-            failed(e);
-        }
+    /** Called under {@code lock}. */
+    private CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
+        var searching = new TrackedDiscovery(context, request);
+        search = searching;
+        return searching.begin();
     }
 
-    /**
-     * Starts the member with the discovered founders. Ignores the answer of a search that is no longer the current one.
-     */
-    private void found(FoundersSearch asked, Parts complete, MemberSettings founders) {
-        synchronized (lock) {
-            if (asked.equals(search) && started == null) {
-                start(complete, founders);
-            }
-        }
-    }
-
-    private void notFound(FoundersSearch asked, Throwable failure) {
-        synchronized (lock) {
-            if (!asked.equals(search)) {
-                return;
-            }
-        }
-        if (failure instanceof DiscoveryException) {
-            failed(failure);
-        } else {
-            broken(failure);
-        }
-    }
-
-    private void start(Parts complete, MemberSettings settings) {
-        try {
-            var running = MemberStarter.start(complete, settings, this::broken);
-            started = running;
-            var unused = running.ready().thenRun(() -> watchdog.execute(() -> register(running)));
-        } catch (StartException | StorageException e) {
-            failed(e);
-        } catch (RuntimeException | Error e) {
+    private void notStarted(Throwable reason) {
+        if (reason instanceof StartException
+                || reason instanceof StorageException
+                || reason instanceof DiscoveryException) {
+            failed(reason);
+        } else if (!(reason instanceof CancellationException)) {
             // A storage engine may be a plugin and throw anything, for example because a class is missing.
-            broken(e);
+            broken(reason);
         }
     }
 
@@ -250,12 +232,12 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     /** Call without {@code lock}: a service listener may block on a thread that waits for it (deadlock). */
-    private void register(MemberStarter.Started running) {
+    private void register(MemberStart running, Member member) {
         if (!isStarted(running)) {
             return;
         }
-        var registered = context.registerService(
-                Member.class, running.member(), FrameworkUtil.asDictionary(Map.of(Member.NAME, name())));
+        var registered =
+                context.registerService(Member.class, member, FrameworkUtil.asDictionary(Map.of(Member.NAME, name())));
         synchronized (lock) {
             if (running.equals(started)) {
                 registration = registered;
@@ -266,7 +248,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         registered.unregister();
     }
 
-    private boolean isStarted(MemberStarter.Started running) {
+    private boolean isStarted(MemberStart running) {
         synchronized (lock) {
             return running.equals(started);
         }
@@ -277,9 +259,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         synchronized (lock) {
             if (search != null && !search.hasBegun()) {
                 LOG.atWarn()
-                        .addKeyValue("discovery-mode", FoundersSearch.mode(config))
+                        .addKeyValue("discovery-mode", TrackedDiscovery.mode(config))
                         .log("waiting for a bundle that brings the discovery mode");
-            } else if (search == null && started == null && !closing) {
+            } else if (started == null && !closing) {
                 EngineRecord.warnOfMissing(disk, config, installed);
             }
         }
@@ -311,31 +293,26 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Stops the member, or waits until another thread has stopped it. Returns whether a member was running. */
     private boolean stop() {
         synchronized (stopping) {
-            FoundersSearch searching;
-            MemberStarter.Started running;
+            MemberStart start;
             ServiceRegistration<Member> registered;
             synchronized (lock) {
-                searching = search;
-                running = started;
+                start = started;
                 registered = registration;
                 search = null;
                 started = null;
                 registration = null;
             }
-            if (searching != null) {
-                searching.close();
+            if (start == null) {
+                return false;
             }
-            if (running != null) {
-                // First, because closing the client ports takes time.
-                running.handOver().run();
-            }
+            boolean wasRunning = start.running().isPresent();
+            // First, because closing the client ports takes time.
+            start.handOver();
             if (registered != null) {
                 registered.unregister();
             }
-            if (running != null) {
-                running.stop().run();
-            }
-            return running != null;
+            start.close();
+            return wasRunning;
         }
     }
 
@@ -346,6 +323,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         engines.close();
         stop();
         registries.close();
+        tracers.close();
         watchdog.close();
         if (removed) {
             // Log it again, so that the reason is at the end of the log.

@@ -1,21 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
-import org.kvorum.server.PartFactories;
+import org.kvorum.server.start.PartList;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
@@ -39,7 +42,7 @@ import org.osgi.util.tracker.ServiceTrackerCustomizer;
 public final class Members implements ServiceTrackerCustomizer<MemberDefinition, MemberRun> {
     private final BundleContext context;
     private final HubRelay watches = new HubRelay();
-    private final PartFactories parts;
+    private final PartSource parts;
     private final ServiceTracker<MemberDefinition, MemberRun> settings;
     private volatile @Nullable IntConsumer exit;
     private @Nullable ServiceRegistration<Runnable> beforeExit;
@@ -55,11 +58,22 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
             @Reference LessorFactory lessors,
             @Reference MembershipFactory memberships,
             @Reference AuthStoreFactory auths,
+            @Reference PolicyFactory policies,
             @Reference TransportFactory transports,
             @Reference SnapshotFormat databases) {
         this.context = context;
-        this.parts = new PartFactories(
-                environment, backends, wals, stores, lessors, watches, memberships, auths, transports, databases);
+        this.parts = new PartList(List.of(
+                environment,
+                backends,
+                wals,
+                stores,
+                lessors,
+                watches,
+                memberships,
+                auths,
+                policies,
+                transports,
+                databases));
         this.settings = new ServiceTracker<>(context, MemberDefinition.class, this);
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.lease.Lessor;
@@ -36,6 +37,7 @@ public final class LeaseKeeping {
     private final LeaseExpiry expiry;
     private final Proofs proofs;
     private final Duration requestTimeout;
+    private final FailPoints failPoints;
 
     /**
      * The way to the leader.
@@ -68,7 +70,9 @@ public final class LeaseKeeping {
             Lessor lessor,
             LeaseExpiry expiry,
             Proofs proofs,
-            Duration requestTimeout) {
+            Duration requestTimeout,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.cluster = cluster;
         this.loop = loop;
         this.ticker = ticker;
@@ -86,7 +90,7 @@ public final class LeaseKeeping {
 
     /** Looks up a lease; completes with TTL -1 if there is no such lease. */
     public CompletableFuture<Lessor.LeaseInfo> timeToLive(long id, boolean withKeys) {
-        FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE.reach();
+        failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
         return ask(
                         () -> timeToLiveHere(id, withKeys),
                         (asked, urls) -> asked.leaseTimeToLive(urls, id, withKeys, QUESTION_TIMEOUT))
@@ -97,7 +101,7 @@ public final class LeaseKeeping {
 
     /** Renews a lease if this member is the leader. */
     public CompletionStage<LeaseReply> renewHere(long id) {
-        FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW.reach();
+        failPoints.reach(FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
         // The grant of an unknown lease may not be applied yet.
         return here(lessor.exists(id) ? proofs.revokesApplied() : proofs.allApplied(), () -> expiry.renew(id)
                 .thenApply(ttl -> ttl == 0 ? new LeaseReply.NotFound() : new LeaseReply.Renewed(id, ttl)));

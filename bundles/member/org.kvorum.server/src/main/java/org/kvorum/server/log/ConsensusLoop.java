@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfState;
@@ -20,11 +18,9 @@ import org.kvorum.raft.HardState;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Outcome;
-import org.kvorum.raft.PeerStatus;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.RaftStatus;
-import org.kvorum.raft.ReadState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
@@ -42,89 +38,26 @@ import org.kvorum.raft.SoftState;
  * <p>All fields that are not volatile belong to the loop.
  */
 public final class ConsensusLoop {
-    /** Receives the output of the consensus. */
-    public interface Outlets {
-        /** Appends to the log; {@link ConsensusLoop#appended} follows. */
-        void write(Ready ready);
-
-        /** Appends what has been waiting for other data; called at every tick. */
-        void flush();
-
-        /** Applies entries; {@link ConsensusLoop#applied} follows. */
-        void apply(List<Entry> committed);
-
-        /**
-         * Replaces the state with the leader's snapshot, in order with the entries; {@link ConsensusLoop#applied}
-         * follows.
-         */
-        void install(Snapshot snapshot);
-
-        /** Sends messages to other members. */
-        void send(List<Message> messages);
-
-        /** Called when reads have received their index. */
-        void read(List<ReadState> reads);
-
-        /** Called after a change of leader or role. */
-        void changed(SoftState state);
-    }
-
-    /**
-     * A snapshot of the consensus for other threads.
-     *
-     * @param term the term
-     * @param leader the leader, 0 for none
-     * @param role the role of this member
-     * @param commit the commit index
-     * @param decidesAlone whether this member is the only voter and has committed an entry as the leader of the term.
-     *     {@code commit} is then the index for a linearizable read, without a ReadIndex round: see
-     *     docs/internals/decisions/0001
-     */
-    public record View(long term, long leader, RaftRole role, long commit, boolean decidesAlone) {}
-
     /** The most bytes of entries that {@link #entries} returns. */
     private static final long SHOWN_BYTES_MAX = 8L << 20;
 
-    /**
-     * The most messages that may wait for the loop. Further ones are refused, and their sender learns that they are
-     * lost.
-     */
-    private static final int INBOX_MAX = 4096;
-
-    /** The most bytes of entries that are kept for slow followers, in addition to the usual ones. */
-    private static final long SPARED_BYTES_MAX = 64 << 20;
-
-    /** The most applied entries that the only member of a cluster keeps in memory. */
-    private static final int LONE_ENTRIES_MAX = 1000;
-
-    /**
-     * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the
-     * proposals that it has held back, because the leader can still take them.
-     */
-    private static final int WRITE_TICKS_MAX = 10;
-
-    private final long memberId;
     private final EventLoop loop;
     private final Raft raft;
     private final MemoryLog log;
-    private final Outlets outlets;
     private final Duration tickInterval;
+    private final FailPoints failPoints;
 
     private final ProposalIntake intake;
-    private final ConcurrentLinkedQueue<Message> inbox = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger inboxSize = new AtomicInteger();
-    private final AtomicBoolean inboxDue = new AtomicBoolean();
+    private final Inbox inbox = new Inbox(() -> execute(this::readInbox));
+    private final PendingWrites writes;
+    private final Campaigns campaigns;
+    private final LogRetention retention;
 
-    /** The number of Readies that the log writer has not acknowledged. */
-    private int unacknowledged;
+    /** Set once, before the first input. */
+    @SuppressWarnings("NullAway.Init")
+    private ConsensusOutput output;
 
-    /** The number of these Readies that contain entries. */
-    private int writing;
-
-    /** For how many ticks the log writer has been writing entries without acknowledging anything. */
-    private int writeTicks;
-
-    private volatile View view;
+    private volatile ConsensusView view;
 
     /**
      * The last index that the applier has reported. Raft learns it before the next input, or at once if it
@@ -145,69 +78,39 @@ public final class ConsensusLoop {
 
     private boolean stopped;
 
-    /** Whether this member is about to stop. */
-    private boolean leaving;
-
-    /** Whether this member cannot do the work of a leader at the moment. */
-    private boolean unfit;
-
-    /** A proposal. Its methods are called on the loop. */
-    public interface Proposal {
-        /** Returns the entry's data. */
-        Bytes data();
-
-        /** Returns whether its answer is still pending; called before it is proposed late. */
-        boolean isWanted();
-
-        /** Called when it was sent to the leader of the term, which may lose it. */
-        void proposed(long term);
-
-        /** Called when it will not be proposed. */
-        void dropped(ErrorCode error);
-    }
-
     public ConsensusLoop(
-            long memberId, EventLoop loop, Raft raft, MemoryLog log, Outlets outlets, Duration tickInterval) {
-        this.memberId = memberId;
+            long memberId, EventLoop loop, Raft raft, MemoryLog log, Duration tickInterval, FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.loop = loop;
         this.raft = raft;
         this.log = log;
         this.intake = new ProposalIntake(memberId, raft);
-        this.outlets = outlets;
+        this.writes = new PendingWrites(raft);
+        this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
+        this.retention = new LogRetention(raft, log);
         this.tickInterval = tickInterval;
-        this.view = new View(0, 0, RaftRole.FOLLOWER, 0, false);
+        this.view = new ConsensusView(0, 0, RaftRole.FOLLOWER, 0, false);
+    }
+
+    /** Sets the receiver of the output. Call it once, before any input. */
+    public void attach(ConsensusOutput receiver) {
+        output = receiver;
     }
 
     /** Starts the ticks, and campaigns at once if this member is the only voter. Any thread. */
     public void start() {
-        execute(this::campaignIfAlone);
+        execute(campaigns::campaignIfAlone);
         loop.schedule(tickInterval, this::tick);
-    }
-
-    /**
-     * Campaigns if there is no leader and this member is the only voter. Has no effect while committed changes of the
-     * membership wait to be applied.
-     */
-    private void campaignIfAlone() {
-        if (raft.softState().leader() == 0 && raft.isSoleVoter()) {
-            raft.campaign();
-        }
     }
 
     /** Declines the leadership from now on, because this member is about to stop. Any thread. */
     public void declineLeadership() {
-        execute(() -> {
-            leaving = true;
-            raft.declineLeadership(true);
-        });
+        execute(campaigns::leave);
     }
 
     /** Declines the leadership while this member cannot do the work of a leader. Any thread. */
     public void setUnfit(boolean isUnfit) {
-        execute(() -> {
-            unfit = isUnfit;
-            raft.declineLeadership(unfit || leaving);
-        });
+        execute(() -> campaigns.setUnfit(isUnfit));
     }
 
     /** Stops the ticks and the campaigns. Any thread. */
@@ -215,7 +118,7 @@ public final class ConsensusLoop {
         loop.execute(() -> stopped = true);
     }
 
-    public View view() {
+    public ConsensusView view() {
         return view;
     }
 
@@ -239,32 +142,9 @@ public final class ConsensusLoop {
     }
 
     private void propose() {
-        if (!isLogBusy()) {
+        if (!writes.isLogBusy()) {
             intake.give();
         }
-    }
-
-    /**
-     * Returns whether this member writes entries to disk. New proposals then wait without waking the loop, and go out
-     * together when the write is done. The wait costs little time: this disk, and those of the followers, are busy with
-     * the same entries.
-     *
-     * <p>If the disk is stuck, only a leader that can hand over its leadership keeps waiting. Others pass the proposals
-     * to Raft, which limits their size.
-     */
-    private boolean isLogBusy() {
-        return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));
-    }
-
-    private boolean isDiskStuck() {
-        return WRITE_TICKS_MAX <= writeTicks;
-    }
-
-    /**
-     * Returns whether no member can write. Linearizable reads then wait, too, as in etcd, so that health checks fail.
-     */
-    private boolean isClusterStuck() {
-        return isDiskStuck() && raft.isSoleVoter();
     }
 
     /**
@@ -310,15 +190,7 @@ public final class ConsensusLoop {
      * @return {@code false} if the queue is full
      */
     public boolean receive(Message message) {
-        if (INBOX_MAX <= inboxSize.get() && !(message instanceof Message.InstallSnapshot)) {
-            return false;
-        }
-        inboxSize.incrementAndGet();
-        inbox.add(message);
-        if (!inboxDue.get() && inboxDue.compareAndSet(false, true)) {
-            execute(this::readInbox);
-        }
-        return true;
+        return inbox.offer(message);
     }
 
     /** Reports that messages to the member may be lost; any thread. */
@@ -331,43 +203,27 @@ public final class ConsensusLoop {
         execute(() -> raft.reportSnapshot(id, arrived));
     }
 
-    /** Asks another voter to take over the leadership; any thread. {@link Outlets#changed} is called if it succeeds. */
+    /**
+     * Asks another voter to take over the leadership; any thread. {@link ConsensusOutput#changed} is called if it
+     * succeeds.
+     */
     public void transferLeadership(long transferee) {
         execute(() -> raft.transferLeadership(transferee));
     }
 
-    /**
-     * Reports that the process of a member seems to be dead. If it is the leader, this member forgets it. The voter
-     * with the lowest id then campaigns at once, and each next one a heartbeat later, which avoids a split vote. Any
-     * thread.
-     */
+    /** Reports that the process of a member seems to be dead. If it is the leader, an election begins. Any thread. */
     public void suspect(long suspect) {
-        execute(() -> {
-            raft.reportUnreachable(suspect);
-            if (suspect != 0 && suspect != memberId && raft.softState().leader() == suspect) {
-                raft.forgetLeader();
-                campaignInTurn(suspect);
-            }
-        });
+        execute(() -> campaigns.suspect(suspect));
     }
 
     /** Campaigns when it is this member's turn, unless there is a leader by then; any thread. */
     public void campaignSoon() {
-        loop.execute(() -> loop.schedule(tickInterval, () -> campaignInTurn(0)));
+        loop.execute(() -> loop.schedule(tickInterval, () -> campaigns.campaignInTurn(0)));
     }
 
-    private void campaignInTurn(long gone) {
-        var voters = raft.status().confState().voters().stream()
-                .filter(id -> id != gone)
-                .sorted()
-                .toList();
-        int turn = voters.indexOf(memberId);
-        if (0 <= turn) {
-            loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!stopped && !leaving && !unfit && raft.softState().leader() == 0) {
-                    handle(raft::campaign);
-                }
-            });
+    private void campaign() {
+        if (!stopped) {
+            handle(raft::campaign);
         }
     }
 
@@ -377,7 +233,7 @@ public final class ConsensusLoop {
      */
     public void readIndex(Bytes context) {
         execute(() -> {
-            if (!isClusterStuck()) {
+            if (!writes.isClusterStuck()) {
                 raft.readIndex(context);
             }
         });
@@ -386,10 +242,8 @@ public final class ConsensusLoop {
     /** Acknowledges Readies that are durable, in order. */
     public void appended(List<Ready> readies) {
         execute(() -> {
-            unacknowledged -= readies.size();
-            writeTicks = 0;
             for (var ready : readies) {
-                writing -= ready.entries().isEmpty() ? 0 : 1;
+                writes.remove(ready);
                 acknowledge(ready);
             }
             if (intake.isDue()) {
@@ -400,19 +254,19 @@ public final class ConsensusLoop {
 
     private void acknowledge(Ready ready) {
         if (ready.snapshot().isPresent()) {
-            FailPoint.RAFT_BEFORE_APPLY_SNAP.reach();
+            failPoints.reach(FailPoint.RAFT_BEFORE_APPLY_SNAP);
         }
         log.store(ready);
         if (ready.snapshot().isPresent()) {
-            outlets.install(ready.snapshot().get());
-            FailPoint.RAFT_AFTER_APPLY_SNAP.reach();
+            output.install(ready.snapshot().get());
+            failPoints.reach(FailPoint.RAFT_AFTER_APPLY_SNAP);
         }
         raft.appended(ready);
         if (!ready.messagesAfterAppend().isEmpty()) {
-            FailPoint.RAFT_BEFORE_FOLLOWER_SEND.reach();
+            failPoints.reach(FailPoint.RAFT_BEFORE_FOLLOWER_SEND);
         }
-        outlets.send(ready.messagesAfterAppend());
-        FailPoint.RAFT_BEFORE_ADVANCE.reach();
+        output.send(ready.messagesAfterAppend());
+        failPoints.reach(FailPoint.RAFT_BEFORE_ADVANCE);
     }
 
     /** Acknowledges that entries up to the index were applied. */
@@ -441,25 +295,9 @@ public final class ConsensusLoop {
         }
         notedIndex = index;
         raft.applied(index);
-        campaignIfAlone();
-        dropIfAlone(index);
+        campaigns.campaignIfAlone();
+        retention.dropIfAlone(index);
         return true;
-    }
-
-    /**
-     * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest
-     * part of what survives a collection of the heap. They stay on disk until the next snapshot. A member that is added
-     * later receives the database instead.
-     */
-    private void dropIfAlone(long index) {
-        if (index - log.firstIndex() < LONE_ENTRIES_MAX || !raft.isSoleVoter()) {
-            return;
-        }
-        var members = raft.status().confState();
-        if (members.learners().isEmpty()) {
-            recordSnapshot(index, members, Bytes.EMPTY);
-            log.compact(index);
-        }
     }
 
     /**
@@ -479,41 +317,9 @@ public final class ConsensusLoop {
         });
     }
 
-    /**
-     * Records a snapshot in the log in memory, and removes entries up to the compact index, except those that slow
-     * followers need.
-     */
+    /** Records a snapshot in the log in memory, and removes the entries up to the compact index; any thread. */
     public void snapshotTaken(Snapshot snapshot, long compactIndex) {
-        loop.execute(() -> {
-            recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
-            log.compact(sparingFollowers(Math.min(compactIndex, log.snapshot().index())));
-        });
-    }
-
-    /** Records a snapshot in the log in memory, unless that has a later one already. */
-    private void recordSnapshot(long index, ConfState members, Bytes data) {
-        if (log.snapshot().index() < index) {
-            log.createSnapshot(index, members, data);
-        }
-    }
-
-    /**
-     * Lowers the compact index, within a limit, to keep entries that a follower is receiving but has not acknowledged.
-     * Without them, a follower that is only slightly behind would need a snapshot, which costs all members much more.
-     */
-    private long sparingFollowers(long compactIndex) {
-        long spared = compactIndex;
-        for (var peer : raft.status().peers().values()) {
-            long from = Math.max(peer.match() + 1, log.firstIndex());
-            // A follower that was silent since the last check of the quorum may still be receiving entries.
-            boolean takes = peer.mode() == PeerStatus.Mode.REPLICATE || peer.recentlyActive();
-            if (takes && peer.match() != 0 && from <= spared) {
-                long kept =
-                        log.entries(from, compactIndex + 1, SPARED_BYTES_MAX).size();
-                spared = from + kept == compactIndex + 1 ? from - 1 : spared;
-            }
-        }
-        return spared;
+        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex));
     }
 
     private void tick() {
@@ -521,32 +327,23 @@ public final class ConsensusLoop {
             loop.schedule(tickInterval, this::tick);
             handle(() -> {
                 raft.tick();
-                writeTicks = writing == 0 ? 0 : writeTicks + 1;
+                writes.tick();
                 if (intake.isStranded() || intake.isDue()) {
                     propose();
                 }
             });
-            outlets.flush();
+            output.flush();
         }
     }
 
     private void readInbox() {
-        // Clear before reading the queue: later messages are either seen below or schedule the next run.
-        inboxDue.set(false);
-        for (var message = inbox.poll(); message != null; message = inbox.poll()) {
-            inboxSize.decrementAndGet();
-            if (message instanceof Message.Propose proposal) {
-                intake.add(proposal);
-            } else {
-                raft.step(message);
-            }
-        }
+        inbox.drain(intake, raft);
         if (intake.isDue()) {
             propose();
         }
     }
 
-    /** Passes all output of Raft to the outlets. */
+    /** Passes on all output of Raft. */
     private void process() {
         do {
             passReadies();
@@ -560,28 +357,27 @@ public final class ConsensusLoop {
             var ready = raft.ready();
             publish();
             ready.softState().ifPresent(state -> {
-                outlets.changed(state);
+                output.changed(state);
                 if (state.leader() != 0 && intake.isStranded()) {
                     execute(this::propose);
                 }
             });
             if (raft.softState().role() == RaftRole.LEADER) {
-                FailPoint.RAFT_BEFORE_LEADER_SEND.reach();
+                failPoints.reach(FailPoint.RAFT_BEFORE_LEADER_SEND);
             }
-            outlets.send(ready.messages());
-            if (ready.hasAppend() || 0 < unacknowledged) {
-                unacknowledged++;
-                writing += ready.entries().isEmpty() ? 0 : 1;
-                outlets.write(ready);
+            output.send(ready.messages());
+            if (ready.hasAppend() || !writes.isEmpty()) {
+                writes.add(ready);
+                output.write(ready);
             } else {
                 // Nothing to write, and no earlier write is pending: skip the log writer.
                 acknowledge(ready);
             }
             if (!ready.committedEntries().isEmpty()) {
-                outlets.apply(ready.committedEntries());
+                output.apply(ready.committedEntries());
             }
             if (!ready.readStates().isEmpty()) {
-                outlets.read(ready.readStates());
+                output.read(ready.readStates());
             }
         }
     }
@@ -595,11 +391,11 @@ public final class ConsensusLoop {
         SoftState soft = raft.softState();
         boolean decidesAlone = soft.role() == RaftRole.LEADER
                 && raft.isSoleVoter()
-                && !isClusterStuck()
+                && !writes.isClusterStuck()
                 && 0 < hard.commit()
                 && log.firstIndex() - 1 <= hard.commit()
                 && hard.commit() <= log.lastIndex()
                 && log.term(hard.commit()) == hard.term();
-        view = new View(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
+        view = new ConsensusView(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
     }
 }

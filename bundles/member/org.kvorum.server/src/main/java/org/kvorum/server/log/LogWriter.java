@@ -5,14 +5,16 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.Ticker;
-import org.kvorum.api.telemetry.Tracing;
+import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.HardState;
@@ -33,6 +35,8 @@ public final class LogWriter {
     private final Consumer<List<Ready>> durable;
     private final Consumer<Throwable> failure;
     private final SlowDisk slowDisk;
+    private final FailPoints failPoints;
+    private final Supplier<@Nullable Tracer> tracer;
 
     private final ConcurrentLinkedQueue<Ready> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -53,7 +57,11 @@ public final class LogWriter {
             Ticker ticker,
             SlowDisk slowDisk,
             Consumer<List<Ready>> durable,
-            Consumer<Throwable> failure) {
+            Consumer<Throwable> failure,
+            FailPoints failPoints,
+            Supplier<@Nullable Tracer> tracer) {
+        this.failPoints = failPoints;
+        this.tracer = tracer;
         this.loop = loop;
         this.background = background;
         this.wal = wal;
@@ -84,7 +92,7 @@ public final class LogWriter {
     /** Syncs the log although nothing may be new, to learn whether its disk responds. Loop only. */
     public void probe() {
         assert loop.inLoop();
-        FailPoint.RAFT_BEFORE_SAVE.reach();
+        failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
         try {
             wal.sync();
         } catch (IOException e) {
@@ -110,7 +118,7 @@ public final class LogWriter {
                 // Skip it if a newer snapshot of the leader is already saved: the records must be in order.
                 if (savedIndex < snapshot.index()) {
                     savedIndex = snapshot.index();
-                    FailPoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT.reach();
+                    failPoints.reach(FailPoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT);
                     wal.saveSnapshot(snapshot);
                     purge(releaseIndex);
                 }
@@ -152,7 +160,7 @@ public final class LogWriter {
         if (batch.isEmpty()) {
             return;
         }
-        var spans = Tracing.isOn() ? trace(batch) : List.<Tracing.Span>of();
+        var spans = trace(batch);
         try {
             boolean sync = false;
             boolean received = false;
@@ -168,11 +176,11 @@ public final class LogWriter {
                     wal.append(List.of(), earlier);
                     savedIndex = ready.snapshot().get().index();
                     received = true;
-                    FailPoint.RAFT_BEFORE_SAVE_SNAP.reach();
+                    failPoints.reach(FailPoint.RAFT_BEFORE_SAVE_SNAP);
                     wal.saveSnapshot(ready.snapshot().get());
-                    FailPoint.RAFT_AFTER_SAVE_SNAP.reach();
+                    failPoints.reach(FailPoint.RAFT_AFTER_SAVE_SNAP);
                 }
-                FailPoint.RAFT_BEFORE_SAVE.reach();
+                failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
                 boolean ends =
                         ready == batch.get(batch.size() - 1) || ready.snapshot().isPresent();
                 wal.append(ready.entries(), ends ? waiting : null);
@@ -187,10 +195,10 @@ public final class LogWriter {
                 wal.sync();
                 slowDisk.synced(ticker.nanos() - start);
             }
-            FailPoint.RAFT_AFTER_SAVE.reach();
+            failPoints.reach(FailPoint.RAFT_AFTER_SAVE);
             if (received) {
                 purge(savedIndex);
-                FailPoint.RAFT_AFTER_WAL_RELEASE.reach();
+                failPoints.reach(FailPoint.RAFT_AFTER_WAL_RELEASE);
             }
         } catch (IOException e) {
             failure.accept(e);
@@ -201,11 +209,16 @@ public final class LogWriter {
     }
 
     /** Begins the spans of the sampled requests in a batch. */
-    private static List<Tracing.Span> trace(List<Ready> batch) {
+    private List<Tracer.Span> trace(List<Ready> batch) {
+        var current = tracer.get();
+        if (current == null) {
+            return List.of();
+        }
         return batch.stream()
                 .flatMap(ready -> ready.entries().stream())
-                .map(entry -> Tracing.below(Envelope.trace(entry.data()), "log"))
-                .filter(Objects::nonNull)
+                .map(entry -> Envelope.trace(entry.data()))
+                .filter(trace -> !trace.isEmpty())
+                .map(trace -> current.below(trace, "log"))
                 .toList();
     }
 }

@@ -19,7 +19,7 @@ import org.kvorum.raft.RaftRole;
  * batches. So a busy cluster writes and sends a few large pieces instead of many small ones. Without a leader,
  * proposals wait for the next one, up to a limit.
  *
- * <p>All methods except {@link #add(ConsensusLoop.Proposal)} must be called on the loop of the consensus.
+ * <p>All methods except {@link #add(Proposal)} must be called on the loop of the consensus.
  */
 final class ProposalIntake {
     /** The most forwarded proposals that may wait here. */
@@ -36,12 +36,12 @@ final class ProposalIntake {
     private final long memberId;
     private final Raft raft;
 
-    private final ConcurrentLinkedQueue<ConsensusLoop.Proposal> incoming = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Proposal> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean due = new AtomicBoolean();
     private final ArrayDeque<Message.Propose> passedOn = new ArrayDeque<>();
 
     /** Proposals that came while there was no leader to take them, oldest first. */
-    private final ArrayDeque<ConsensusLoop.Proposal> stranded = new ArrayDeque<>();
+    private final ArrayDeque<Proposal> stranded = new ArrayDeque<>();
 
     /**
      * Proposals that others sent to this member while it led. If it leads no more, it forwards them to the next leader.
@@ -62,7 +62,7 @@ final class ProposalIntake {
      * Adds a proposal of this member; any thread. Returns whether the caller must schedule {@link #give}: only the
      * first call after each run returns true.
      */
-    boolean add(ConsensusLoop.Proposal proposal) {
+    boolean add(Proposal proposal) {
         incoming.add(proposal);
         return !due.get() && due.compareAndSet(false, true);
     }
@@ -92,7 +92,7 @@ final class ProposalIntake {
             passedOn.addAll(strandedForOthers);
             strandedForOthers.clear();
         }
-        var own = new ArrayList<ConsensusLoop.Proposal>();
+        var own = new ArrayList<Proposal>();
         for (var proposal = stranded.poll(); proposal != null; proposal = stranded.poll()) {
             if (proposal.isWanted()) {
                 own.add(proposal);
@@ -135,7 +135,7 @@ final class ProposalIntake {
         }
     }
 
-    private void give(List<ConsensusLoop.Proposal> own, List<Message.Propose> others) {
+    private void give(List<Proposal> own, List<Message.Propose> others) {
         var entries = new ArrayList<Entry>(own.size());
         own.forEach(proposal -> entries.add(Entry.normal(0, 0, proposal.data())));
         others.forEach(message -> entries.addAll(message.entries()));
@@ -158,7 +158,7 @@ final class ProposalIntake {
     }
 
     /** Keeps the oldest proposals, up to the limits. {@link #stranded} is empty at this point. */
-    private void strand(List<ConsensusLoop.Proposal> own) {
+    private void strand(List<Proposal> own) {
         long bytes = 0;
         for (var proposal : own) {
             bytes += proposal.data().length();

@@ -107,8 +107,8 @@ public final class EngineStores {
     }
 
     /**
-     * Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that
-     * is refused.
+     * Returns whether a crash has left a directory without its store. Bootstrap it would create one, even in a start
+     * that is refused.
      */
     private boolean isVacant(Path directory) throws IOException {
         return isOfEtcd()

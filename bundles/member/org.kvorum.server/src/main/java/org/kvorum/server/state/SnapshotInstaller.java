@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
@@ -27,6 +28,7 @@ public final class SnapshotInstaller {
     private final StateLoops loops;
     private final Consumer<Throwable> failure;
     private final Metrics.Gauge inProgress;
+    private final FailPoints failPoints;
 
     /** The filled store on its way to the apply loop. Guarded by {@code this}, like {@code closed}. */
     private Backend.@Nullable Successor filled;
@@ -34,7 +36,13 @@ public final class SnapshotInstaller {
     private boolean closed;
 
     public SnapshotInstaller(
-            StateMachine state, StateFiles files, Metrics metrics, StateLoops loops, Consumer<Throwable> failure) {
+            StateMachine state,
+            StateFiles files,
+            Metrics metrics,
+            StateLoops loops,
+            Consumer<Throwable> failure,
+            FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.state = state;
         this.files = files;
         this.loops = loops;
@@ -64,9 +72,9 @@ public final class SnapshotInstaller {
     }
 
     private void prepare(Snapshot snapshot, Consumer<CompletableFuture<Void>> installed) throws IOException {
-        FailPoint.APPLY_BEFORE_OPEN_SNAPSHOT.reach();
+        failPoints.reach(FailPoint.APPLY_BEFORE_OPEN_SNAPSHOT);
         var store = files.received().load(new ConsistentIndex(snapshot.index(), snapshot.term()));
-        FailPoint.APPLY_AFTER_OPEN_SNAPSHOT.reach();
+        failPoints.reach(FailPoint.APPLY_AFTER_OPEN_SNAPSHOT);
         var successor = state.backend().prepare(store);
         KvStore.Successor index;
         try (var view = successor.view()) {

@@ -16,6 +16,7 @@ import org.kvorum.api.member.Request;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.policy.FilePolicyFactory;
 import org.kvorum.server.auth.Permissions;
 
 final class AdmissionTest extends Guarded {
@@ -62,13 +63,15 @@ final class AdmissionTest extends Guarded {
         start();
         var caughtUp = new CompletableFuture<Void>();
         var permissions = new Permissions(member.users().auth(), member.leases().lessor());
-        try (var admission = new Admission(
-                permissions,
-                member.keys().store(),
-                () -> caughtUp,
-                cluster.config("m", "new"),
-                new SystemEnvironment(),
-                Metrics.none())) {
+        try (var policy = new FilePolicyFactory()
+                .open(
+                        member.keys().store(),
+                        permissions.lessor(),
+                        permissions.auth(),
+                        cluster.config("m", "new"),
+                        new SystemEnvironment(),
+                        Metrics.none())) {
+            var admission = new Admission(permissions, policy, () -> caughtUp);
             var answer = admission.run(Request.of(put("/a", 1)), as("eve"), true, CompletableFuture::completedFuture);
             change(new AuthCommand.UserGrantRole("eve", "all"));
             assertThat(answer).isNotDone();

@@ -2,7 +2,6 @@
 package org.kvorum.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.server.LocalCluster.get;
 
 import com.google.gson.JsonParser;
@@ -118,8 +117,9 @@ final class AuditLogTest extends Guarded {
         start("writes");
         send("root", new AuthCommand.UserGrantRole("eve", "all"));
         send("root", new AuthCommand.RoleGrantPermission("all", new Permission(Permission.WRITE, prefix("x"))));
-        get(member.proposeWithPassword(
-                "hunter2", hash -> new AuthCommand.UserAdd("a\" role:\"root", false, hash), as("root")));
+        get(member.users()
+                .proposeWithPassword(
+                        "hunter2", hash -> new AuthCommand.UserAdd("a\" role:\"root", false, hash), as("root")));
 
         assertThat(lines().stream().map(line -> JsonParser.parseString(line)
                         .getAsJsonObject()
@@ -136,7 +136,7 @@ final class AuditLogTest extends Guarded {
         start("none");
         send("alice", put("/a", 1));
         send("eve", read("/a"));
-        error(member.authenticate("mallory", "hunter2", as("")));
+        error(member.users().authenticate("mallory", "hunter2", as("")));
 
         assertThat(lines())
                 .satisfiesExactly(
@@ -160,27 +160,5 @@ final class AuditLogTest extends Guarded {
         assertThat(lines).hasSize(102).allMatch(line -> line.length() < 1000);
         assertThat(lines.get(100)).contains("\"user\":\"eve\"");
         assertThat(lines.get(101)).endsWith("\"client\":\"192.0.2.1\",\"omitted\":900}");
-    }
-
-    @Test
-    void startsANewFileWhenOneIsFull() throws IOException {
-        var policy = new AuditPolicy(List.of(), false, 1, 3);
-        try (var file = new AuditFile(directory.resolve("audit").toString(), policy)) {
-            for (int i = 0; i < 12; i++) {
-                file.write("k".repeat(300_000));
-            }
-        }
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("audit", "audit.1", "audit.2");
-        assertThat(Files.readAllLines(directory.resolve("audit"))).hasSize(3);
-    }
-
-    @Test
-    void refusesInvalidPolicies() {
-        assertThatThrownBy(() -> AuditPolicy.parse("nonsense"))
-                .hasMessage("--audit-policy: \"nonsense\" is neither none, writes or all, nor a file");
-        assertThatThrownBy(() -> AuditPolicy.parse(file("policy", "{\"rule\": []}")))
-                .hasMessageContaining("unknown name \"rule\"");
-        assertThatThrownBy(() -> AuditPolicy.parse(file("policy", "{\"rules\": [{\"level\": \"some\"}]}")))
-                .hasMessageContaining("is \"some\"");
     }
 }

@@ -2,24 +2,19 @@
 package org.kvorum.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.server.LocalCluster.get;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
@@ -37,34 +32,13 @@ final class LimitsTest extends Guarded {
     }
 
     @Test
-    void ratesFollowTheTimeAndRenewalsHaveTheirOwn() {
-        var now = new AtomicLong();
-        var book = new AccountBook<String>(
-                "user",
-                name -> name,
-                name -> name,
-                Metrics.none(),
-                Metrics.none().counter("", "").with());
-        book.limit(name -> new Limit(2, 0, 0, 0, 0, 0, 0));
-        book.of("a").call(now::get, Method.PUT);
-        book.of("a").call(now::get, Method.PUT);
-
-        assertThatThrownBy(() -> book.of("a").call(now::get, Method.PUT))
-                .hasMessage(REACHED + "user \"a\" may have 2 requests per second: try again in 500ms");
-        book.of("a").call(now::get, Method.LEASE_KEEP_ALIVE);
-        book.of("b").call(now::get, Method.PUT);
-        now.addAndGet(500_000_000);
-        book.of("a").call(now::get, Method.PUT);
-    }
-
-    @Test
     void responsesCountAndACallIsNotStoppedHalfway() throws Exception {
         start("{\"users\": [\"*\"], \"bytesPerSecond\": 10}");
         var alice = as("alice");
-        get(member.range(read("/"), alice));
+        get(member.keys().range(read("/"), alice));
         Objects.requireNonNull(alice.call()).responded(1_000_000);
 
-        get(member.range(read("/"), alice));
+        get(member.keys().range(read("/"), alice));
         assertThat(send("alice", read("/"))).startsWith(REACHED + "user \"alice\" may have 10 bytes per second");
         assertThat(send("bob", read("/"))).isEmpty();
     }
@@ -83,7 +57,7 @@ final class LimitsTest extends Guarded {
 
         assertThat(send("", txn(List.of(), new RequestOp.Txn(txn(List.of()))))).isEqualTo(ErrorCode.USER_EMPTY.text());
 
-        assertThat(member.usage()).isEmpty();
+        assertThat(member.diagnostics().usage()).isEmpty();
         assertThat(member.status().committedIndex()).as("nothing was proposed").isEqualTo(index);
         assertThat(send("alice", read("/t/"))).isEmpty();
     }
@@ -93,7 +67,7 @@ final class LimitsTest extends Guarded {
         start("");
         send("alice", read("/a/" + "x".repeat(1_000_000) + "/"));
 
-        assertThat(member.usage()).extracting(Usage::name).containsExactlyInAnyOrder("alice", "/a/");
+        assertThat(member.diagnostics().usage()).extracting(Usage::name).containsExactlyInAnyOrder("alice", "/a/");
     }
 
     @Test
@@ -108,7 +82,7 @@ final class LimitsTest extends Guarded {
             assertThat(send("bob", request)).startsWith(REACHED + "prefix \"/t/\"");
         }
         assertThat(send("bob", read("/t/free/"))).isEmpty();
-        get(member.snapshot(as("root"))).close();
+        get(member.maintenance().snapshot(as("root"))).close();
     }
 
     @Test
@@ -140,8 +114,8 @@ final class LimitsTest extends Guarded {
             error(answer);
         }
 
-        assertThat(member.store().keys()).isBetween(1L, 5L);
-        assertThat(member.leases().leases()).containsExactlyInAnyOrder(1L, 2L, 3L);
+        assertThat(member.keys().store().keys()).isBetween(1L, 5L);
+        assertThat(member.leases().lessor().leases()).containsExactlyInAnyOrder(1L, 2L, 3L);
         assertThat(send("alice", new LeaseRevokeRequest(1))).isEmpty();
         assertThat(send("alice", new LeaseGrantRequest(600, 0))).isEmpty();
         assertThat(send("alice", new LeaseGrantRequest(600, 0))).endsWith("may have 3 leases: revoke one first");
@@ -152,7 +126,7 @@ final class LimitsTest extends Guarded {
         start("{\"users\": [\"alice\"], \"largeReads\": 1}");
         change(put("/large", 1_200_000));
         var first = as("alice");
-        get(member.range(read("/"), first));
+        get(member.keys().range(read("/"), first));
 
         assertThat(send("alice", read("/"))).contains("1 large reads");
         assertThat(send("alice", txn(List.of(), new RequestOp.Range(read("/")))))
@@ -178,8 +152,8 @@ final class LimitsTest extends Guarded {
                 answers.add(message);
             }
         };
-        var one = member.watches().open(sink);
-        var other = member.watches().open(sink);
+        var one = member.keys().watches().open(sink);
+        var other = member.keys().watches().open(sink);
         var refusal = REACHED + "user \"alice\" may have 2 open watches: cancel one first";
 
         assertThat(watch(one, "/", answers)).isEmpty();
@@ -200,7 +174,7 @@ final class LimitsTest extends Guarded {
     void aWatcherNeedsTheMemoryOfItsStream() throws Exception {
         start();
         var answers = new LinkedBlockingQueue<WatchMessage>();
-        var stream = member.watches().open(new WatchSink() {
+        var stream = member.keys().watches().open(new WatchSink() {
             @Override
             public boolean isReady() {
                 return true;
@@ -231,39 +205,11 @@ final class LimitsTest extends Guarded {
     void aStrangerDoesNotUseUpTheLoginsOfOthers() throws Exception {
         start("{\"users\": [\"*\"], \"bytesPerSecond\": 1}");
         var stranger = as("");
-        error(member.authenticate("nobody", "", stranger));
+        error(member.users().authenticate("nobody", "", stranger));
         Objects.requireNonNull(stranger.call()).responded(1_000_000);
         var other = Caller.unknown().in(new Call("test/Call", false, "", () -> "192.0.2.2:5"));
 
-        assertThat(error(member.authenticate("nobody", "", as("")))).startsWith(REACHED);
-        assertThat(error(member.authenticate("nobody", "", other))).isEqualTo(ErrorCode.AUTH_FAILED.text());
-    }
-
-    @Test
-    void invalidRulesAreExplained() {
-        Map.of(
-                        "{\"users\": [\"a\"], \"keys\": 1}",
-                        "limits.json: [keys] can only be limited for \"prefixes\"",
-                        "{\"keys\": 1}",
-                        "either \"users\" or \"prefixes\"",
-                        "{\"users\": [\"a\"], \"watches\": 0}",
-                        "a whole number above 0",
-                        "{\"users\": \"a\"}",
-                        "\"users\" must be a list in square brackets, but is \"a\"",
-                        "{\"prefixes\": [\"a\"], \"storedBytes\": \"5MB\"}",
-                        "\"storedBytes\" must be a whole number",
-                        "{\"users\": [\"a\"], \"watches\": 1.5}",
-                        "\"watches\" must be a whole number",
-                        "{\"users\": [\"a\"]},",
-                        "a comma too many",
-                        "{",
-                        "not valid JSON",
-                        "{\"users\": [\"a\", \"a\"]}",
-                        "two rules",
-                        "{\"user\": [\"a\"]}",
-                        "unknown name \"user\"")
-                .forEach((rule, text) -> assertThatThrownBy(
-                                () -> Limits.parse("limits.json", "{\"limits\": [" + rule + "]}"))
-                        .hasMessageContaining(text));
+        assertThat(error(member.users().authenticate("nobody", "", as("")))).startsWith(REACHED);
+        assertThat(error(member.users().authenticate("nobody", "", other))).isEqualTo(ErrorCode.AUTH_FAILED.text());
     }
 }

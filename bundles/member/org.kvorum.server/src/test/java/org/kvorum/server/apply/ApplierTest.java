@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
@@ -29,6 +31,7 @@ import org.kvorum.server.settings.SkippedEntries;
 
 /** Log entries that only a later version can apply. */
 final class ApplierTest {
+    private final AtomicLong applied = new AtomicLong();
     private final SystemEnvironment environment = new SystemEnvironment();
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
 
@@ -57,7 +60,7 @@ final class ApplierTest {
         try (var loop = environment.newEventLoop("apply", Throwable::printStackTrace)) {
             var applier = applier(loop, faulty, List.of("2"));
             applier.apply(entries);
-            LocalCluster.await(() -> applier.appliedIndex() == 3);
+            LocalCluster.await(() -> applied.get() == 3);
         }
     }
 
@@ -83,6 +86,9 @@ final class ApplierTest {
                 SkippedEntries.parse(skipped),
                 new Proposals<ApplyResult>(
                         environment.ticker(), loop, Duration.ofSeconds(1), begun -> ErrorCode.TIMEOUT, Metrics.none()),
-                Stub.of(Applier.Effects.class, Map.of()));
+                Stub.of(Applier.Effects.class, Map.of()),
+                applied,
+                FailPoints.NONE,
+                () -> null);
     }
 }

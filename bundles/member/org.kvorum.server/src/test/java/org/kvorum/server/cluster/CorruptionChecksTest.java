@@ -43,7 +43,8 @@ class CorruptionChecksTest {
     @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
     void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithDamage(engine, store, false)) {
-            var compaction = new CompactionRequest(cluster.leader().store().revision(), true);
+            var compaction =
+                    new CompactionRequest(cluster.leader().keys().store().revision(), true);
             get(cluster.leader().propose(compaction, Caller.process()));
             awaitAlarm(cluster);
         }
@@ -58,7 +59,7 @@ class CorruptionChecksTest {
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("found data inconsistency with peers");
             cluster.stop("b");
-            assertThat(cluster.restart("b").store().revision()).isEqualTo(11);
+            assertThat(cluster.restart("b").keys().store().revision()).isEqualTo(11);
         }
     }
 
@@ -73,9 +74,9 @@ class CorruptionChecksTest {
         for (int i = 0; i < 10; i++) {
             put(cluster.leader(), "key" + i, "value");
         }
-        LocalCluster.await(() ->
-                cluster.members().stream().allMatch(member -> member.store().revision() == 11));
-        assertThat(cluster.leader().alarms(Alarms.NONE)).isEmpty();
+        LocalCluster.await(() -> cluster.members().stream()
+                .allMatch(member -> member.keys().store().revision() == 11));
+        assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).isEmpty();
         cluster.stop("c");
         damage(RealParts.engine(engine), directory.resolve("c/member").resolve(store));
         cluster.restart("c");
@@ -105,13 +106,14 @@ class CorruptionChecksTest {
     private static void awaitAlarm(LocalCluster cluster) {
         var damaged = cluster.member("c");
         boolean led = damaged.isLeader();
-        LocalCluster.await(() -> !cluster.leader().alarms(Alarms.NONE).isEmpty());
+        LocalCluster.await(
+                () -> !cluster.leader().maintenance().alarms(Alarms.NONE).isEmpty());
         led |= damaged.isLeader();
         var alarm = new AlarmRequest(0, damaged.memberId(), Alarms.CORRUPT);
         if (led) {
-            assertThat(cluster.leader().alarms(Alarms.NONE)).doesNotContain(alarm);
+            assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).doesNotContain(alarm);
         } else {
-            assertThat(cluster.leader().alarms(Alarms.NONE)).containsExactly(alarm);
+            assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).containsExactly(alarm);
         }
     }
 }

@@ -18,6 +18,7 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
@@ -99,7 +100,8 @@ final class PromotionTest {
                 proposals,
                 new RequestIds(ID, () -> Instant.EPOCH),
                 loop,
-                () -> Instant.EPOCH);
+                () -> Instant.EPOCH,
+                FailPoints.NONE);
         return new Promotion(
                 new Promotion.Standing(ID, () -> ID, this::status, () -> 0, () -> 0),
                 reconfiguration,

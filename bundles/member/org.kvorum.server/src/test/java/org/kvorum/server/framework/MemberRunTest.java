@@ -22,8 +22,6 @@ import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.env.system.SystemEnvironment;
-import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
 import org.kvorum.storage.memory.MemoryEngine;
@@ -52,9 +50,7 @@ final class MemberRunTest {
     }
 
     private MemberRun begin() {
-        var environment = new SystemEnvironment();
-        var parts = RealParts.factories(environment, new SeriesRegistry(environment));
-        return MemberRun.begin(framework.context(), parts, settings, exits::add);
+        return MemberRun.begin(framework.context(), RealParts.factories(), settings, exits::add);
     }
 
     private ServiceReference<StorageEngine> addEngine() {

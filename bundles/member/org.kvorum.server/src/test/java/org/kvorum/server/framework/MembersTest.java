@@ -3,29 +3,32 @@ package org.kvorum.server.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.MemberDefinition;
-import org.kvorum.env.system.SystemEnvironment;
-import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.RealParts;
+import org.kvorum.server.start.Parts;
+import org.kvorum.storage.memory.MemoryEngine;
 
 /** Settings that appear and disappear. */
 final class MembersTest {
     @Test
     void ignoresSettingsThatCouldNotBeCreated() {
         var framework = new FakeFramework();
-        var environment = new SystemEnvironment();
-        var parts = RealParts.factories(environment, new SeriesRegistry(environment));
+        var source = RealParts.factories();
+        var parts = Parts.of(source, new MemoryEngine(), List::of, Metrics.none(), () -> null);
         var members = new Members(
                 framework.context(),
-                environment,
+                parts.environment(),
                 parts.backends(),
                 parts.wals(),
                 parts.stores(),
                 parts.lessors(),
                 parts.memberships(),
                 parts.auths(),
+                parts.policies(),
                 parts.transports(),
                 parts.databases());
         members.begin();

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.InlineEventLoop;
 import org.kvorum.env.sim.Simulation;
@@ -28,7 +29,7 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 
 /** How the loop passes on the progress of the applier. */
-final class ConsensusLoopTest implements ConsensusLoop.Outlets {
+final class ConsensusLoopTest implements ConsensusOutput {
     private static final int MANY = 1200;
 
     private final MemoryLog log = new MemoryLog();
@@ -39,7 +40,8 @@ final class ConsensusLoopTest implements ConsensusLoop.Outlets {
     void lead() {
         log.setConfState(ConfState.of(List.of(1L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
-        loop = new ConsensusLoop(1, new InlineEventLoop(), raft, log, this, Duration.ofMillis(100));
+        loop = new ConsensusLoop(1, new InlineEventLoop(), raft, log, Duration.ofMillis(100), FailPoints.NONE);
+        loop.attach(this);
         loop.start();
         for (int i = 0; i < MANY; i++) {
             loop.proposeAsLeader(loop.view().term(), Bytes.utf8("entry"));
@@ -77,8 +79,9 @@ final class ConsensusLoopTest implements ConsensusLoop.Outlets {
                 simulation.newEnvironment("follower").newEventLoop("raft", failure -> {}),
                 new Raft(RaftConfig.of(1, new Random(1)), behind),
                 behind,
-                this,
-                Duration.ofMillis(100));
+                Duration.ofMillis(100),
+                FailPoints.NONE);
+        loop.attach(this);
         var members = ConfState.of(List.of(1L, 2L, 3L), List.of());
         var addition = new ConfChange(7, ConfChangeType.ADD_NODE, 4, Bytes.EMPTY);
         loop.receive(new Message.InstallSnapshot(1, 2, 1, new Snapshot(10, 1, members, Bytes.EMPTY)));

@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.bytes.Bytes;
@@ -46,7 +47,9 @@ final class LogWriterTest {
                 () -> 0,
                 new SlowDisk(NOPLogger.NOP_LOGGER, () -> 0, Duration.ZERO, Metrics.none()),
                 readies -> readies.forEach(this::acknowledge),
-                failure -> calls.add(failure.toString()));
+                failure -> calls.add(failure.toString()),
+                FailPoints.NONE,
+                () -> null);
     }
 
     private <T> T recorder(Class<T> type) {

@@ -49,7 +49,7 @@ final class ProposalIntakeTest {
         assertThat(intake.isStranded()).isTrue();
     }
 
-    private record Dropped(Bytes data, List<ErrorCode> errors) implements ConsensusLoop.Proposal {
+    private record Dropped(Bytes data, List<ErrorCode> errors) implements Proposal {
         @Override
         public boolean isWanted() {
             return true;

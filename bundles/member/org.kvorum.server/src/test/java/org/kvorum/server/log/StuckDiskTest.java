@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ConfState;
@@ -22,7 +23,7 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 
 /** A member whose disk does not respond. */
-final class StuckDiskTest implements ConsensusLoop.Outlets {
+final class StuckDiskTest implements ConsensusOutput {
     private static final Duration TICK = Duration.ofMillis(100);
 
     private final List<Message> sent = new ArrayList<>();
@@ -39,8 +40,9 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
                 simulation.newEnvironment("member").newEventLoop("raft", failure -> {}),
                 new Raft(RaftConfig.of(1, new Random(1)), log),
                 log,
-                this,
-                TICK);
+                TICK,
+                FailPoints.NONE);
+        loop.attach(this);
         loop.start();
         return loop;
     }
@@ -70,7 +72,7 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
     @Test
     void aloneAnswersNoLinearizableReads() {
         var loop = startAlone();
-        loop.propose(new UnattendedProposal(Bytes.utf8("put")));
+        loop.propose(new Proposal.Untracked(Bytes.utf8("put")));
         runTasks();
         for (int i = 0; i < 10; i++) {
             assertThat(loop.view().decidesAlone()).isTrue();
@@ -110,7 +112,7 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
 
     private void proposeOneByOne(ConsensusLoop loop, int count) {
         for (int i = 0; i < count; i++) {
-            loop.propose(new UnattendedProposal(Bytes.utf8("put")));
+            loop.propose(new Proposal.Untracked(Bytes.utf8("put")));
             runTasks();
         }
     }
@@ -128,7 +130,7 @@ final class StuckDiskTest implements ConsensusLoop.Outlets {
         loop.receive(new Message.Append(1, 2, 1, 0, 0, List.of(Entry.normal(1, 1, Bytes.utf8("entry"))), 0));
         runTasks();
 
-        loop.propose(new UnattendedProposal(Bytes.utf8("put")));
+        loop.propose(new Proposal.Untracked(Bytes.utf8("put")));
         runTasks();
         assertThat(sent).isEmpty();
         for (int i = 0; i < 10; i++) {

@@ -23,7 +23,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.server.ForwardingStore;
 import org.kvorum.server.LocalCluster;
-import org.kvorum.server.Parts;
+import org.kvorum.server.start.Parts;
 import org.kvorum.storage.xodus.XodusEngine;
 
 /** The recovery with {@code --unsafe-skip-entries} that docs/operate/operations.md describes. */
@@ -126,19 +126,7 @@ final class SkippedEntriesTest {
     }
 
     private static Parts withRefusingEngine(Parts parts) {
-        return new Parts(
-                parts.environment(),
-                new RefusingEngine(),
-                parts.backends(),
-                parts.wals(),
-                parts.stores(),
-                parts.lessors(),
-                parts.watches(),
-                parts.memberships(),
-                parts.auths(),
-                parts.transports(),
-                parts.databases(),
-                parts.metrics());
+        return parts.with(new RefusingEngine());
     }
 
     /** A Xodus engine that violates its contract and refuses a certain value. */

@@ -29,6 +29,7 @@ import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvOptions;
@@ -413,7 +414,8 @@ class SnapshotInstallerTest {
                     files,
                     Metrics.none(),
                     new StateLoops(applyLoop, background),
-                    failed::complete);
+                    failed::complete,
+                    FailPoints.NONE);
             engineSwitch = new EngineSwitch(
                     backend,
                     files,
@@ -439,7 +441,9 @@ class SnapshotInstallerTest {
                             environment.ticker(),
                             new SlowDisk(NOPLogger.NOP_LOGGER, environment.ticker(), Duration.ZERO, Metrics.none()),
                             readies -> {},
-                            failed::complete),
+                            failed::complete,
+                            FailPoints.NONE,
+                            () -> null),
                     new StateLoops(applyLoop, background),
                     new LoneContext(0, index -> {}),
                     failed::complete);

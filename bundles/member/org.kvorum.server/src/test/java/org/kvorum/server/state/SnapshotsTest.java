@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.Backend;
@@ -213,7 +214,9 @@ final class SnapshotsTest {
                         environment.ticker(),
                         new SlowDisk(NOPLogger.NOP_LOGGER, environment.ticker(), Duration.ZERO, Metrics.none()),
                         readies -> {},
-                        failures::add),
+                        failures::add,
+                        FailPoints.NONE,
+                        () -> null),
                 new StateLoops(applyLoop, background),
                 new LoneContext(Long.MAX_VALUE, compacted),
                 failures::add);

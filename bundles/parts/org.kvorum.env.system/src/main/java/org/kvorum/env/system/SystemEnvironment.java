@@ -5,14 +5,18 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.env.Ticker;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ServiceScope;
 
 /**
@@ -28,6 +32,7 @@ public final class SystemEnvironment implements Environment {
             new MemoryBudget(Runtime.getRuntime().maxMemory());
 
     private final MemoryBudget memory;
+    private final FailPoints failPoints;
     private final InstantSource clock = InstantSource.system();
     private final Ticker ticker = System::nanoTime;
     private final RandomGenerator random = new SecureRandom();
@@ -35,7 +40,6 @@ public final class SystemEnvironment implements Environment {
     private final Descriptors descriptors = new Descriptors(ticker, Descriptors::free);
 
     /** Creates the environment; it holds no resources until it is used. */
-    @Activate
     public SystemEnvironment() {
         this(HEAP);
     }
@@ -43,6 +47,14 @@ public final class SystemEnvironment implements Environment {
     /** Creates an environment whose members use only this budget, instead of the whole heap. */
     public SystemEnvironment(MemoryBudget memory) {
         this.memory = memory;
+        this.failPoints = FailPoints.NONE;
+    }
+
+    /** Creates an environment with the fail points of a test driver, if there is one. */
+    @Activate
+    public SystemEnvironment(@Reference(cardinality = ReferenceCardinality.OPTIONAL) @Nullable FailPoints driver) {
+        this.memory = HEAP;
+        this.failPoints = driver == null ? FailPoints.NONE : driver;
     }
 
     @Override
@@ -73,6 +85,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public boolean admits(Origin origin) {
         return descriptors.admit(origin);
+    }
+
+    @Override
+    public FailPoints failPoints() {
+        return failPoints;
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +33,14 @@ public final class SnapshotFile {
     private final Path directory;
     private final Path temporary;
     private final Path target;
+    private final FailPoints failPoints;
     private @Nullable DiskFile file;
     private @Nullable String failure;
     private long length;
     private long synced;
 
-    SnapshotFile(Disk disk, Path directory, long index, RandomGenerator random) {
+    SnapshotFile(Disk disk, Path directory, long index, RandomGenerator random, FailPoints failPoints) {
+        this.failPoints = failPoints;
         this.disk = disk;
         this.directory = directory;
         this.temporary = directory.resolve(TEMPORARY_PREFIX + HexFormat.of().toHexDigits(random.nextLong()) + SUFFIX);
@@ -83,9 +86,9 @@ public final class SnapshotFile {
                     disk.delete(temporary);
                 } else {
                     disk.rename(temporary, target);
-                    FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC.reach();
+                    failPoints.reach(FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC);
                 }
-                failure = FailPoint.SNAP_DB_DIR_SYNC_ERROR.failure();
+                failure = failPoints.failure(FailPoint.SNAP_DB_DIR_SYNC_ERROR);
                 if (failure == null) {
                     disk.syncDirectory(directory);
                 }

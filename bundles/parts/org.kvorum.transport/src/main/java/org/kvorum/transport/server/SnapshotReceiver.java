@@ -118,7 +118,8 @@ final class SnapshotReceiver implements RequestBody {
                     local.environment().disk(),
                     local.options().snapDirectory(),
                     snapshot.snapshot().index(),
-                    local.environment().random());
+                    local.environment().random(),
+                    local.environment().failPoints());
         }
     }
 

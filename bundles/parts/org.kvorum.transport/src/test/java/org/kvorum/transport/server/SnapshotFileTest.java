@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
 import org.kvorum.env.system.SystemEnvironment;
 
 class SnapshotFileTest {
@@ -20,33 +20,29 @@ class SnapshotFileTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @AfterEach
-    void removeDriver() {
-        FailPoint.install(point -> null);
-    }
-
     @Test
     void transferFailsUntilTheFolderIsSynced() {
         var target = directory.resolve("0000000000000007.snap.db");
         var renamed = new ArrayList<Boolean>();
-        FailPoint.install(point -> {
+        FailPoints failing = point -> {
             if (point == FailPoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC) {
                 renamed.add(Files.exists(target));
             }
             return point == FailPoint.SNAP_DB_DIR_SYNC_ERROR ? "cannot sync" : null;
-        });
+        };
 
-        assertThat(receive()).isEqualTo("cannot sync");
-        assertThat(receive()).as("the file exists, but its name is not durable").isEqualTo("cannot sync");
-        removeDriver();
-        assertThat(receive()).isNull();
+        assertThat(receive(failing)).isEqualTo("cannot sync");
+        assertThat(receive(failing))
+                .as("the file exists, but its name is not durable")
+                .isEqualTo("cannot sync");
+        assertThat(receive(FailPoints.NONE)).isNull();
 
         assertThat(renamed).containsExactly(true);
         assertThat(target).hasSize(10);
     }
 
-    private @Nullable String receive() {
-        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1));
+    private @Nullable String receive(FailPoints failPoints) {
+        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1), failPoints);
         file.write(ByteBuffer.allocate(10));
         return file.commit();
     }

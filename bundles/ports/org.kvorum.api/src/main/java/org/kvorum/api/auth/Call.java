@@ -3,6 +3,7 @@ package org.kvorum.api.auth;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -16,6 +17,7 @@ public final class Call {
     private final Supplier<String> remoteAddress;
     private volatile @Nullable Receipt receipt;
     private volatile boolean ended;
+    private volatile @Nullable Bytes trace;
 
     /** The accounts that a member has charged for a call. Thread-safe. */
     @ProviderType
@@ -79,6 +81,16 @@ public final class Call {
     /** Sets the receipt. Only for the member. */
     public void receipt(Receipt next) {
         receipt = next;
+    }
+
+    /** Returns the context of the call's span; {@code null} if the call is not sampled. */
+    public @Nullable Bytes trace() {
+        return trace;
+    }
+
+    /** Sets the context of the call's span. Only for the edge. */
+    public void trace(Bytes context) {
+        trace = context;
     }
 
     /** Returns the name under which the call takes turns with others. */

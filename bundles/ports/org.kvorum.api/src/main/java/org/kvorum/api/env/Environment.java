@@ -35,6 +35,11 @@ public interface Environment {
         return 1;
     }
 
+    /** Returns what happens at the fail points. Always the same object. */
+    default FailPoints failPoints() {
+        return FailPoints.NONE;
+    }
+
     /**
      * Starts a loop.
      *

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.env;
 
-import org.jspecify.annotations.Nullable;
-import org.osgi.annotation.versioning.ConsumerType;
-
 /**
  * The places where a test driver can stop, delay or fail a running member. Names and moments are those of etcd, so that
  * its drivers work.
  *
- * <p>Without a {@link Driver}, which only the launcher installs, they cost nothing measurable. They belong to the
- * process, not to a member. Thread-safe.
+ * @see FailPoints
  */
 public enum FailPoint {
     RAFT_BEFORE_LEADER_SEND("raftBeforeLeaderSend"),
@@ -61,46 +57,14 @@ public enum FailPoint {
     BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE("beforeLookupWhenForwardLeaseTimeToLive"),
     BEFORE_SERVE_HTTP_LEASE_RENEW("beforeServeHTTPLeaseRenew");
 
-    /** Set before the threads of members start, so it needs no synchronization. */
-    private static @Nullable Driver driver;
-
     private final String label;
 
     FailPoint(String label) {
         this.label = label;
     }
 
-    /** Decides what happens at the points. */
-    @FunctionalInterface
-    @ConsumerType
-    public interface Driver {
-        /**
-         * Called when a member reaches the point, on its thread. May block, or end the process.
-         *
-         * @return the text of the error with which the caller must fail; {@code null} if it must continue
-         */
-        @Nullable
-        String reached(FailPoint point);
-    }
-
-    /** Installs the driver of this process. Call this before any member starts. */
-    public static void install(Driver installed) {
-        driver = installed;
-    }
-
     /** Returns the name in etcd. */
     public String label() {
         return label;
-    }
-
-    /** Called where the caller can only be delayed or stopped. */
-    public void reach() {
-        var unused = failure();
-    }
-
-    /** Called where the caller can fail. Returns the text of the error, or {@code null} if it must continue. */
-    public @Nullable String failure() {
-        var now = driver;
-        return now == null ? null : now.reached(this);
     }
 }

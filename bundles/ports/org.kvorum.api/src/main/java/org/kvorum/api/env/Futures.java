@@ -1,12 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.env;
 
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
 /** Functions for futures and their failures. */
 public final class Futures {
     private Futures() {}
+
+    /** Runs the job on this thread, and completes the future with its result or its exception. */
+    public static <T> void complete(CompletableFuture<T> result, Callable<T> job) {
+        T value;
+        try {
+            value = job.call();
+        } catch (Exception e) {
+            result.completeExceptionally(e);
+            return;
+        }
+        result.complete(value);
+    }
 
     /** Returns the failure without the {@link CompletionException}s and {@link ExecutionException}s around it. */
     public static Throwable unwrap(Throwable failure) {

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
 import org.kvorum.command.LeaseCheckpoint;
+import org.kvorum.command.Touch;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -60,6 +62,16 @@ public interface Lessor extends KvStore.LeaseBook {
 
     /** Returns the lease. */
     Optional<LeaseInfo> lookup(long id);
+
+    /** Returns the keys of a touch; for a lease, those that are attached now. Any thread. */
+    default List<KeyRange> keysOf(Touch touch) {
+        return touch.lease() == 0
+                ? List.of(touch.keys())
+                : lookup(touch.lease()).stream()
+                        .flatMap(lease -> lease.keys().stream())
+                        .map(KeyRange::single)
+                        .toList();
+    }
 
     /** Returns all ids, the next lease to expire first. */
     List<Long> leases();

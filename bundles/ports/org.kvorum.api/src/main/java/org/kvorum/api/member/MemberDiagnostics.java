@@ -3,18 +3,28 @@ package org.kvorum.api.member;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftStatus;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What a member reports to people who inspect it. It changes nothing.
+ * What a member reports to the people and tools that inspect it.
  *
  * <p>The rules of {@link Member} for threads, failures and the admission apply.
  */
 @ProviderType
 public interface MemberDiagnostics {
+    /** Returns the metrics of the member, for recording. Always the same object, even if the registry is replaced. */
+    Metrics metrics();
+
+    /** Returns the tracer of the member; {@code null} while it has none. Cheap. */
+    @Nullable
+    Tracer tracer();
+
     /**
      * Returns the state of all members that answer within a second, this one included. Members of etcd do not answer.
      */

@@ -2,6 +2,7 @@
 package org.kvorum.api.member;
 
 import java.io.Serial;
+import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.kv.ErrorCode;
 
 /** A request that was refused or whose outcome is unknown; the code says which. Has no stack trace. */
@@ -21,6 +22,11 @@ public final class RequestException extends RuntimeException {
     public RequestException(ErrorCode error, String details) {
         super(error.text() + ": " + details, null, false, false);
         this.error = error;
+    }
+
+    /** Returns a future that has failed with the error. */
+    public static <T> CompletableFuture<T> failed(ErrorCode error) {
+        return CompletableFuture.failedFuture(new RequestException(error));
     }
 
     /** Returns the reason. */

@@ -14,6 +14,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.launcher.failpoints.Gofail;
 import org.kvorum.launcher.plugins.Plugins;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -155,6 +156,7 @@ public final class Container {
         var context = framework.getBundleContext();
         context.registerService(
                 IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("kvorum.exit", "true")));
+        Gofail.register(context, System.getenv());
         Readiness.watch(context, () -> {
             ready.set(true);
             listener.beforePlatform(context);

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.util.List;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.ReadState;
+import org.kvorum.raft.Ready;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.raft.SoftState;
+import org.kvorum.server.apply.Applier;
+import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.log.ConsensusOutput;
+import org.kvorum.server.log.Leadership;
+import org.kvorum.server.log.LogWriter;
+import org.kvorum.server.log.ReadIndexes;
+import org.kvorum.server.log.SlowDisk;
+import org.kvorum.server.state.SnapshotSender;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Hands the output of the consensus to the parts of the member. Raft loop. */
+record RaftOutput(
+        long memberId,
+        LogWriter logWriter,
+        Applier applier,
+        Peers peers,
+        SnapshotSender snapshotSender,
+        ReadIndexes readIndexes,
+        Leadership leadership,
+        SlowDisk slowDisk,
+        Lessor lessor,
+        Metrics.Counter leaderChanges)
+        implements ConsensusOutput {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftOutput.class);
+
+    @Override
+    public void write(Ready ready) {
+        logWriter.write(ready);
+    }
+
+    @Override
+    public void flush() {
+        logWriter.flush();
+    }
+
+    @Override
+    public void apply(List<Entry> committed) {
+        applier.apply(committed);
+    }
+
+    @Override
+    public void install(Snapshot snapshot) {
+        applier.install(snapshot);
+    }
+
+    @Override
+    public void send(List<Message> messages) {
+        slowDisk.sending(messages);
+        peers.send(messages, snapshotSender::send);
+    }
+
+    @Override
+    public void read(List<ReadState> reads) {
+        readIndexes.answered(reads);
+    }
+
+    @Override
+    public void changed(SoftState state) {
+        long before = leadership.leader();
+        if (!leadership.changed(state.leader())) {
+            return;
+        }
+        slowDisk.leaderChanged();
+        long leader = state.leader();
+        if (leader != 0) {
+            leaderChanges.add(1);
+            LOG.atInfo().addKeyValue("leader-id", Long.toHexString(leader)).log("raft.node: elected leader");
+        } else {
+            LOG.atInfo().addKeyValue("leader-id", Long.toHexString(before)).log("raft.node: lost leader");
+        }
+        if (before != 0) {
+            readIndexes.leaderChanged();
+        }
+        if (leader != memberId) {
+            lessor.demote();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.io.IOException;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.start.MemberData;
+import org.kvorum.server.start.Parts;
+import org.kvorum.server.state.DatabaseImages;
+import org.kvorum.server.state.Defragmentation;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineSwitch;
+import org.kvorum.server.state.Persistence;
+import org.kvorum.server.state.SnapshotInstaller;
+import org.kvorum.server.state.SnapshotSender;
+import org.kvorum.server.state.Snapshots;
+import org.kvorum.server.state.StateFiles;
+import org.kvorum.server.state.StateLoops;
+import org.kvorum.server.state.StateMachine;
+import org.kvorum.server.state.StorageVersion;
+import org.kvorum.server.state.V2Keys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the objects that save, send, replace and compact the stored state of a member. */
+final class StorageAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageAssembly.class);
+
+    final Defragmentation defragmentation;
+    final DatabaseImages databaseImages;
+    final SnapshotSender snapshotSender;
+    final Persistence persistence;
+
+    StorageAssembly(MemberRuntime runtime, Parts parts, MemberData data, StateMachine state, RaftAssembly raft) {
+        var options = runtime.options();
+        var backend = state.backend();
+        var loops = new StateLoops(runtime.loops().apply(), runtime.loops().background());
+        defragmentation = new Defragmentation(backend, options.snapDirectory(), runtime.ticker());
+        databaseImages = new DatabaseImages(loops, backend, state.membership(), parts.databases());
+        snapshotSender = new SnapshotSender(
+                databaseImages,
+                raft.peers::transport,
+                id -> raft.consensus.reportSnapshot(id, false),
+                runtime.loops().raft());
+        var installer = new SnapshotInstaller(
+                state, data.files(), runtime.metrics(), loops, runtime::fail, runtime.failPoints());
+        var snapshots = new Snapshots(
+                options,
+                runtime.environment().memory(),
+                data.snapshotIndex(),
+                backend,
+                data.files(),
+                raft.logWriter,
+                loops,
+                new SnapshotContext(state.membership(), data.files(), snapshotSender, raft.consensus),
+                runtime::fail);
+        var engineSwitch = new EngineSwitch(
+                backend,
+                data.files(),
+                parts.engines(),
+                new EngineRecord(runtime.environment().disk(), options.ownDirectory()),
+                snapshots,
+                raft.applied::get,
+                loops,
+                runtime::fail);
+        persistence = new Persistence(
+                new V2Keys(options, state.membership()),
+                installer,
+                snapshots,
+                engineSwitch,
+                new StorageVersion(state.membership(), data.versionInLog(), snapshots::takeNow));
+    }
+
+    private record SnapshotContext(
+            Membership membership, StateFiles files, SnapshotSender sender, ConsensusLoop consensus)
+            implements Snapshots.Context {
+        @Override
+        public ConfState confState() {
+            return membership.confState();
+        }
+
+        @Override
+        public Bytes legacyStore() {
+            return membership.legacyStore();
+        }
+
+        @Override
+        public void stateSaved(long index) {
+            try {
+                files.received().deleteUpTo(index);
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("failed to delete a received database");
+            }
+        }
+
+        @Override
+        public long entriesNeededAfter() {
+            return sender.keptFrom();
+        }
+
+        @Override
+        public void taken(Snapshot snapshot, long compactIndex) {
+            consensus.snapshotTaken(snapshot, compactIndex);
+        }
+    }
+}

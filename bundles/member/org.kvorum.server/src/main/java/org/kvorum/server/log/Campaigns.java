@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import java.time.Duration;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.raft.Raft;
+
+/** Starts elections before the election timeout, and keeps a member out of them while it must not lead. Raft loop. */
+final class Campaigns {
+    private final long memberId;
+    private final Raft raft;
+    private final EventLoop loop;
+    private final Duration tickInterval;
+    private final Runnable campaign;
+
+    /** Whether this member is about to stop. */
+    private boolean leaving;
+
+    /** Whether this member cannot do the work of a leader at the moment. */
+    private boolean unfit;
+
+    /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
+    Campaigns(long memberId, Raft raft, EventLoop loop, Duration tickInterval, Runnable campaign) {
+        this.memberId = memberId;
+        this.raft = raft;
+        this.loop = loop;
+        this.tickInterval = tickInterval;
+        this.campaign = campaign;
+    }
+
+    /**
+     * Campaigns if there is no leader and this member is the only voter. Has no effect while committed changes of the
+     * membership wait to be applied.
+     */
+    void campaignIfAlone() {
+        if (raft.softState().leader() == 0 && raft.isSoleVoter()) {
+            raft.campaign();
+        }
+    }
+
+    /** Declines the leadership from now on. */
+    void leave() {
+        leaving = true;
+        raft.declineLeadership(true);
+    }
+
+    void setUnfit(boolean isUnfit) {
+        unfit = isUnfit;
+        raft.declineLeadership(unfit || leaving);
+    }
+
+    /** Forgets the member if it is the leader, and then campaigns in turn. */
+    void suspect(long suspect) {
+        raft.reportUnreachable(suspect);
+        if (suspect != 0 && suspect != memberId && raft.softState().leader() == suspect) {
+            raft.forgetLeader();
+            campaignInTurn(suspect);
+        }
+    }
+
+    /**
+     * The voter with the lowest id campaigns at once, and each next one a heartbeat later, which avoids a split vote.
+     *
+     * @param gone a voter that has no turn; 0 for none
+     */
+    void campaignInTurn(long gone) {
+        var voters = raft.status().confState().voters().stream()
+                .filter(id -> id != gone)
+                .sorted()
+                .toList();
+        int turn = voters.indexOf(memberId);
+        if (0 <= turn) {
+            loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
+                if (!leaving && !unfit && raft.softState().leader() == 0) {
+                    campaign.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import java.util.List;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.ReadState;
+import org.kvorum.raft.Ready;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.raft.SoftState;
+
+/** Receives the output of the consensus, on its loop. */
+public interface ConsensusOutput {
+    /** Appends to the log; {@link ConsensusLoop#appended} follows. */
+    void write(Ready ready);
+
+    /** Appends what has been waiting for other data; called at every tick. */
+    void flush();
+
+    /** Applies entries; {@link ConsensusLoop#applied} follows. */
+    void apply(List<Entry> committed);
+
+    /**
+     * Replaces the state with the leader's snapshot, in order with the entries; {@link ConsensusLoop#applied} follows.
+     */
+    void install(Snapshot snapshot);
+
+    /** Sends messages to other members. */
+    void send(List<Message> messages);
+
+    /** Called when reads have received their index. */
+    void read(List<ReadState> reads);
+
+    /** Called after a change of leader or role. */
+    void changed(SoftState state);
+}

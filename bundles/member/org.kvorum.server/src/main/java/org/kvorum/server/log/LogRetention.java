@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfState;
+import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.PeerStatus;
+import org.kvorum.raft.Raft;
+import org.kvorum.raft.Snapshot;
+
+/** Decides which entries stay in the log in memory. Raft loop. */
+record LogRetention(Raft raft, MemoryLog log) {
+    /** The most bytes of entries that are kept for slow followers, in addition to the usual ones. */
+    private static final long SPARED_BYTES_MAX = 64 << 20;
+
+    /** The most applied entries that the only member of a cluster keeps in memory. */
+    private static final int LONE_ENTRIES_MAX = 1000;
+
+    /**
+     * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest
+     * part of what survives a collection of the heap. They stay on disk until the next snapshot. A member that is added
+     * later receives the database instead.
+     */
+    void dropIfAlone(long index) {
+        if (index - log.firstIndex() < LONE_ENTRIES_MAX || !raft.isSoleVoter()) {
+            return;
+        }
+        var members = raft.status().confState();
+        if (members.learners().isEmpty()) {
+            recordSnapshot(index, members, Bytes.EMPTY);
+            log.compact(index);
+        }
+    }
+
+    /** Records a snapshot, and removes entries up to the compact index, except those that slow followers need. */
+    void snapshotTaken(Snapshot snapshot, long compactIndex) {
+        recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
+        log.compact(sparingFollowers(Math.min(compactIndex, log.snapshot().index())));
+    }
+
+    /** Records a snapshot in the log in memory, unless that has a later one already. */
+    private void recordSnapshot(long index, ConfState members, Bytes data) {
+        if (log.snapshot().index() < index) {
+            log.createSnapshot(index, members, data);
+        }
+    }
+
+    /**
+     * Lowers the compact index, within a limit, to keep entries that a follower is receiving but has not acknowledged.
+     * Without them, a follower that is only slightly behind would need a snapshot, which costs all members much more.
+     */
+    private long sparingFollowers(long compactIndex) {
+        long spared = compactIndex;
+        for (var peer : raft.status().peers().values()) {
+            long from = Math.max(peer.match() + 1, log.firstIndex());
+            // A follower that was silent since the last check of the quorum may still be receiving entries.
+            boolean takes = peer.mode() == PeerStatus.Mode.REPLICATE || peer.recentlyActive();
+            if (takes && peer.match() != 0 && from <= spared) {
+                long kept =
+                        log.entries(from, compactIndex + 1, SPARED_BYTES_MAX).size();
+                spared = from + kept == compactIndex + 1 ? from - 1 : spared;
+            }
+        }
+        return spared;
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Command;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.Touch;
+import org.kvorum.server.admission.Admission;
+import org.kvorum.server.runtime.Lifecycle;
+
+/** Takes requests through the admission to their actions. Their answers fail when the member stops. Thread-safe. */
+public record Dispatcher(Admission admission, Writes writes, Lifecycle lifecycle) {
+    /** What a request touches that shows the whole database. */
+    static final List<Touch> ALL_KEYS = List.of(Touch.read(KeyRange.prefix(Bytes.EMPTY)));
+
+    /** Admits a command and replicates it. */
+    public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
+        return admission.run(Request.of(command), caller, true, permitted -> writes.propose(command, permitted));
+    }
+
+    <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return admission.run(request, caller, false, permitted -> lifecycle.track(action.get()));
+    }
+
+    /** Admits a request without keys. */
+    <T> CompletableFuture<T> admit(Method method, String text, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return admit(Request.withoutKeys(method, text), caller, action);
+    }
+
+    /** Admits a change that is no command. */
+    <T> CompletableFuture<T> change(Method method, String text, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return admit(method, text, caller, () -> writes.unlessRefused(action));
+    }
+
+    /** Runs the action unless the member has stopped. */
+    <T> CompletableFuture<T> unlessStopped(Supplier<CompletableFuture<T>> action) {
+        return lifecycle.isStopped() ? RequestException.failed(ErrorCode.STOPPED) : action.get();
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.DowngradeAction;
+import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.member.StorageState;
+import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.RequestText;
+import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.cluster.Downgrades;
+import org.kvorum.server.log.Handover;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.DatabaseImages;
+import org.kvorum.server.state.Defragmentation;
+import org.kvorum.server.state.EngineSwitch;
+import org.kvorum.server.state.StateMachine;
+
+/** The requests of operators. */
+public record MaintenanceRequests(
+        Dispatcher dispatcher,
+        MemberRuntime runtime,
+        StateMachine state,
+        Defragmentation defragmentation,
+        DatabaseImages databaseImages,
+        EngineSwitch engineSwitch,
+        Handover handover,
+        Downgrades downgrades,
+        ClusterVersions clusterVersions)
+        implements MemberMaintenance {
+    @Override
+    public List<AlarmRequest> alarms(int kind) {
+        return state.alarms().list(kind);
+    }
+
+    @Override
+    public CompletableFuture<Void> defragment(Caller caller) {
+        // A defragmentation moves only some pages. Read all records first, so that it does not succeed on damaged data.
+        return dispatcher.admit(Method.DEFRAGMENT, "", caller, () -> runtime.offload(
+                        () -> state.store().hash())
+                .thenCompose(read -> defragmentation.run()));
+    }
+
+    @Override
+    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
+        return dispatcher.admit(
+                new Request(Method.SNAPSHOT, Dispatcher.ALL_KEYS, () -> ""),
+                caller,
+                () -> databaseImages.take().thenApply(DatabaseImages.Image::image));
+    }
+
+    @Override
+    public StorageState storage() {
+        return engineSwitch.state();
+    }
+
+    @Override
+    public CompletableFuture<Void> switchEngine(String engine, Caller caller) {
+        return dispatcher.admit(
+                Method.SWITCH_ENGINE,
+                RequestText.text("engine", engine),
+                caller,
+                () -> dispatcher.unlessStopped(() -> engineSwitch.to(engine)));
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
+        return dispatcher.admit(
+                Method.MOVE_LEADER, RequestText.member(transferee), caller, () -> handover.to(transferee));
+    }
+
+    @Override
+    public CompletableFuture<String> downgrade(DowngradeAction action, String version, Caller caller) {
+        var text = "action:" + action + " " + RequestText.text("version", version);
+        return dispatcher.change(Method.DOWNGRADE, text, caller, () -> downgrades
+                .run(action, version)
+                .thenApply(clusterVersion -> {
+                    clusterVersions.hasten();
+                    return clusterVersion;
+                }));
+    }
+
+    @Override
+    public String downgradeTarget() {
+        return state.membership().downgradeTarget();
+    }
+}

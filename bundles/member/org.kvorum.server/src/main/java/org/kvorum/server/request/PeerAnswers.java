@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.transport.LeaseReply;
+import org.kvorum.api.transport.PeerService;
+import org.kvorum.api.transport.PeerVersions;
+import org.kvorum.api.transport.PromoteReply;
+import org.kvorum.command.RequestText;
+import org.kvorum.server.admission.Admission;
+import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.cluster.Promotion;
+import org.kvorum.server.lease.LeaseKeeping;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.StateMachine;
+
+/** Answers requests of other members. */
+public record PeerAnswers(
+        MemberRuntime runtime,
+        StateMachine state,
+        StatusReporter reporter,
+        Admission admission,
+        ReadBarrier barrier,
+        LeaseKeeping leaseKeeping,
+        Promotion promotion)
+        implements PeerService {
+    @Override
+    public List<MemberInfo> members() {
+        return state.membership().members();
+    }
+
+    @Override
+    public MemberStatus status() {
+        return reporter.status();
+    }
+
+    @Override
+    public PeerVersions versions() {
+        var cluster = state.membership().clusterVersion();
+        return new PeerVersions(
+                Member.ETCD_VERSION,
+                cluster.isEmpty() ? "not_decided" : cluster,
+                cluster.isEmpty() ? "unknown" : ClusterVersions.storageVersion(cluster));
+    }
+
+    @Override
+    public CompletionStage<LeaseReply> renewLease(long leaseId) {
+        runtime.failPoints().reach(FailPoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
+        return leaseKeeping.renewHere(leaseId);
+    }
+
+    @Override
+    public CompletionStage<LeaseReply> leaseTimeToLive(long leaseId, boolean withKeys) {
+        runtime.failPoints().reach(FailPoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
+        return leaseKeeping.timeToLiveHere(leaseId, withKeys);
+    }
+
+    @Override
+    public CompletionStage<PromoteReply> promote(long memberId, String token) {
+        var auth = state.auth();
+        if (!auth.isEnabled()) {
+            return promotion.promoteForPeer(memberId);
+        }
+        // This member may not have applied the login yet.
+        return barrier.linearizable().thenCompose(read -> {
+            var request = Request.withoutKeys(Method.MEMBER_PROMOTE, RequestText.member(memberId));
+            return admission
+                    .run(request, auth.identify(token, ""), false, caller -> promotion
+                            .promoteForPeer(memberId)
+                            .toCompletableFuture())
+                    .exceptionallyCompose(failure -> failure instanceof RequestException
+                            ? CompletableFuture.completedFuture(new PromoteReply.Failed())
+                            : CompletableFuture.failedFuture(failure));
+        });
+    }
+
+    @Override
+    public CompletionStage<KvHash> hashKv(long revision) {
+        return runtime.offload(() -> state.store().hashKv(revision));
+    }
+
+    @Override
+    public CompletionStage<Boolean> downgradeEnabled() {
+        return barrier.linearizable()
+                .thenApply(read -> !state.membership().downgradeTarget().isEmpty());
+    }
+}

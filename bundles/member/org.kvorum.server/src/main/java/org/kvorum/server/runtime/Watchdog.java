@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.runtime;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.MemberFault;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a member can work. It gives every loop a small task again and again, some of which touch a disk,
+ * and notes those that stay undone. Health checks only read the result, so they wait for nothing.
+ *
+ * <p>It has a loop of its own and counts its own rounds, not the time. So a pause of the whole process is no stall.
+ * Thread-safe.
+ */
+public final class Watchdog {
+    private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
+    private static final Duration ROUND = Duration.ofMillis(500);
+
+    /** The limit for loops whose tasks may take long, such as a backup or a hash of the whole database. */
+    private static final Duration LONG_TASK = Duration.ofMinutes(10);
+
+    /** A disk is touched in every fourth round. */
+    private static final int DISK_ROUNDS = 4;
+
+    private final EventLoop loop;
+    private final Duration patience;
+
+    /** By name, so that the order is the same in every simulation. */
+    private final Map<String, Watched> watched = new ConcurrentSkipListMap<>();
+
+    private final AtomicInteger loops = new AtomicInteger();
+    private final AtomicReference<@Nullable MemberFault> damage = new AtomicReference<>();
+    private volatile @Nullable MemberFault stall;
+    private volatile boolean stopped;
+
+    // The other fields belong to the loop.
+    private long rounds;
+    private long lastApplied;
+    private long roundsWithoutApplying;
+    private boolean unfit;
+
+    /** A task that proves that something works. */
+    @FunctionalInterface
+    public interface Probe {
+        void run() throws IOException;
+    }
+
+    /**
+     * The consensus of the member.
+     *
+     * @param commitIndex returns the commit index
+     * @param appliedIndex returns the applied index
+     * @param differs returns whether the cluster has found that this member has other data
+     * @param unfit called when the member becomes unable to do the work of a leader, or able again
+     */
+    public record Duties(
+            LongSupplier commitIndex, LongSupplier appliedIndex, BooleanSupplier differs, Consumer<Boolean> unfit) {}
+
+    /** Creates a watchdog for which a short task is stalled after {@code patience}. */
+    public Watchdog(EventLoop loop, Duration patience) {
+        this.loop = loop;
+        this.patience = patience;
+    }
+
+    /**
+     * Watches a loop whose tasks may take long, until the returned loop is closed. Several loops may have the same
+     * name.
+     */
+    public EventLoop watch(String name, EventLoop other) {
+        var key = name + " " + loops.incrementAndGet();
+        watched.put(key, new Watched("the thread " + name, other, () -> {}, 1, LONG_TASK));
+        return new EventLoop() {
+            @Override
+            public boolean inLoop() {
+                return other.inLoop();
+            }
+
+            @Override
+            public void execute(Runnable task) {
+                other.execute(task);
+            }
+
+            @Override
+            public Cancellable schedule(Duration delay, Runnable task) {
+                return other.schedule(delay, task);
+            }
+
+            @Override
+            public void close() {
+                watched.remove(key);
+                other.close();
+            }
+        };
+    }
+
+    /** Watches a loop that requests wait for, and that runs as long as the member. */
+    void watchClosely(String name, EventLoop other) {
+        watched.put(name, new Watched("the thread " + name, other, () -> {}, 1, patience));
+    }
+
+    /** Watches a disk by a probe on the loop that writes to it. */
+    public void watchDisk(String what, EventLoop writer, Probe probe) {
+        watched.put(what, new Watched(what, writer, probe, DISK_ROUNDS, patience));
+    }
+
+    public void start(Duties duties) {
+        loop.schedule(ROUND, () -> round(duties));
+    }
+
+    /** Ends the rounds, before the loops are closed. Blocks. */
+    public void close() {
+        stopped = true;
+        loop.close();
+    }
+
+    /** Records that the stored data is damaged. This lasts until the member stops. */
+    public void damaged(RuntimeException cause) {
+        if (damage.compareAndSet(null, new MemberFault(true, String.valueOf(cause.getMessage())))) {
+            LOG.atError()
+                    .setCause(cause)
+                    .addKeyValue("hint", "replace this member, or restore a backup: see docs/operate/cluster.md")
+                    .log("the data of this member is damaged; it fails its health checks and gives up the leadership");
+        }
+    }
+
+    public boolean isDamaged() {
+        return damage.get() != null;
+    }
+
+    public Optional<MemberFault> fault() {
+        var damaged = damage.get();
+        return Optional.ofNullable(damaged == null ? stall : damaged);
+    }
+
+    private void round(Duties duties) {
+        if (stopped) {
+            return;
+        }
+        loop.schedule(ROUND, () -> round(duties));
+        rounds++;
+        MemberFault found = null;
+        for (var each : watched.values()) {
+            if (each.isStalled() && found == null) {
+                found = new MemberFault(false, each.reason());
+            }
+        }
+        var before = stall;
+        stall = found;
+        // A member that installs a large snapshot is healthy, but cannot lead.
+        boolean nowUnfit = hasStoppedApplying(duties)
+                || fault().isPresent()
+                || duties.differs().getAsBoolean();
+        if (unfit != nowUnfit) {
+            unfit = nowUnfit;
+            duties.unfit().accept(unfit);
+        }
+        // Log last, because the log may be on the disk that hangs.
+        if (before == null && found != null) {
+            LOG.atWarn()
+                    .addKeyValue("reason", found.reason())
+                    .log("this member is stalled; it fails its health checks and gives up the leadership");
+        } else if (before != null && found == null) {
+            LOG.info("this member is no longer stalled");
+        }
+    }
+
+    private boolean hasStoppedApplying(Duties duties) {
+        long applied = duties.appliedIndex().getAsLong();
+        boolean waits = applied == lastApplied && applied < duties.commitIndex().getAsLong();
+        lastApplied = applied;
+        roundsWithoutApplying = waits ? roundsWithoutApplying + 1 : 0;
+        return patience.dividedBy(ROUND) <= roundsWithoutApplying;
+    }
+
+    /** A loop or a disk. */
+    private final class Watched {
+        private final String what;
+        private final EventLoop other;
+        private final Probe probe;
+        private final int everyRounds;
+        private final Duration limit;
+
+        private volatile boolean asked;
+        private volatile @Nullable IOException failure;
+        private long silentRounds;
+
+        Watched(String what, EventLoop other, Probe probe, int everyRounds, Duration limit) {
+            this.what = what;
+            this.other = other;
+            this.probe = probe;
+            this.everyRounds = everyRounds;
+            this.limit = limit;
+        }
+
+        /** Counts a round, and sends the next probe if the last one has returned. */
+        boolean isStalled() {
+            boolean waiting = asked;
+            silentRounds = waiting || failure != null ? silentRounds + 1 : 0;
+            if (!waiting && rounds % everyRounds == 0) {
+                asked = true;
+                other.execute(this::answer);
+            }
+            return limit.dividedBy(ROUND) <= silentRounds;
+        }
+
+        private void answer() {
+            try {
+                probe.run();
+                failure = null;
+            } catch (IOException e) {
+                failure = e;
+            }
+            asked = false;
+        }
+
+        String reason() {
+            var failed = failure;
+            return what + (failed == null ? " has not responded for " + limit.toSeconds() + " s" : " fails: " + failed);
+        }
+    }
+}

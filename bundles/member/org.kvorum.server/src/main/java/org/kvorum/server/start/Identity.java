@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.start;
+
+import static org.kvorum.bytes.WireReader.VARINT;
+
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+
+/**
+ * The ids of a member and its cluster. The first record of the log contains them, encoded as etcd's
+ * {@code etcdserverpb.Metadata}.
+ */
+public record Identity(long memberId, long clusterId) {
+    public Bytes encode() {
+        return new WireWriter(24)
+                .varintPresent(1, memberId)
+                .varintPresent(2, clusterId)
+                .toBytes();
+    }
+
+    static Identity decode(Bytes metadata) {
+        long memberId = 0;
+        long clusterId = 0;
+        var in = new WireReader(metadata);
+        while (in.next()) {
+            switch (in.tag()) {
+                case VARINT + 1 -> memberId = in.varint();
+                case VARINT + 2 -> clusterId = in.varint();
+                default -> in.skip();
+            }
+        }
+        return new Identity(memberId, clusterId);
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.start;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.Founding;
+import org.kvorum.server.settings.ServerSettings;
+
+/**
+ * Finds out which cluster a member without a log belongs to, from the {@code --initial-…} flags and the other members.
+ */
+final class InitialMembers {
+    private final Parts parts;
+    private final ServerSettings options;
+    private final InitialCluster cluster;
+    private final MemberInfo own;
+
+    /**
+     * The place of a new member.
+     *
+     * @param founding the first entries of its log
+     * @param remotes the members of the existing cluster that it joins; otherwise empty
+     */
+    record Result(long memberId, long clusterId, Founding founding, List<MemberInfo> remotes) {}
+
+    /** Reads the flags; throws {@link StartException} if they contradict each other. */
+    InitialMembers(Parts parts, ServerSettings options) {
+        this.parts = parts;
+        this.options = options;
+        this.cluster = initialCluster();
+        this.own = ownMember();
+    }
+
+    /** Asks the other members; blocks. Throws {@link StartException} if this member must not start. */
+    Result resolve() throws IOException {
+        return options.config().get(Setting.INITIAL_CLUSTER_STATE).equals("new") ? found() : join();
+    }
+
+    private Result found() throws IOException {
+        refuseIfBootstrapped();
+        var founders = new ArrayList<ConfChange>();
+        cluster.members().forEach(member -> founders.add(parts.memberships().bootstrapChange(member)));
+        return new Result(own.id(), cluster.clusterId(), Founding.of(founders), List.of());
+    }
+
+    /** Refuses to start a member that has lost its data under its old id: it could vote twice in the same term. */
+    private void refuseIfBootstrapped() throws IOException {
+        if (cluster.members().size() == 1) {
+            return;
+        }
+        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
+            var existing = new RemoteCluster(client, cluster, own).ask(RemoteCluster.FOUNDER_PATIENCE);
+            boolean bootstrapped = existing.stream()
+                    .flatMap(list -> list.members().stream())
+                    .anyMatch(member ->
+                            member.id() == own.id() && !member.clientUrls().isEmpty());
+            if (bootstrapped) {
+                throw new StartException("member " + Long.toHexString(own.id()) + " has already been bootstrapped: "
+                        + "its cluster runs and knows it, but " + options.dataDirectory() + " has no data of it;"
+                        + " restore the directory, or remove the member, add it anew and start it with"
+                        + " --initial-cluster-state=existing");
+            }
+        }
+    }
+
+    private Result join() throws IOException {
+        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
+            var remote = new RemoteCluster(client, cluster, own);
+            if (remote.urls().isEmpty()) {
+                throw new StartException("could not retrieve cluster information from the given URLs: --initial-cluster"
+                        + " names only this member; to join an existing cluster it has to name that cluster's members"
+                        + " too, as member add prints them");
+            }
+            var existing = remote.ask(RemoteCluster.JOINER_PATIENCE)
+                    .orElseThrow(() -> new StartException(
+                            "cannot fetch cluster info from peer urls: none of the members in --initial-cluster answers at "
+                                    + String.join(", ", remote.urls())));
+            remote.checkVersions();
+            return new Result(remote.ownId(existing), existing.clusterId(), Founding.NONE, existing.members());
+        }
+    }
+
+    private InitialCluster initialCluster() {
+        try {
+            return parts.memberships()
+                    .initial(
+                            options.config().get(Setting.INITIAL_CLUSTER),
+                            options.config().get(Setting.INITIAL_CLUSTER_TOKEN));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private MemberInfo ownMember() {
+        var self = cluster.members().stream()
+                .filter(member -> member.name().equals(options.name()))
+                .findFirst()
+                .orElseThrow(() -> new StartException("couldn't find local name \"" + options.name()
+                        + "\" in the initial cluster configuration \""
+                        + options.config().get(Setting.INITIAL_CLUSTER) + "\""));
+        var advertised = new TreeSet<>(options.advertisedPeerUrls());
+        if (!ResolvedUrls.same(advertised, self.peerUrls())) {
+            throw new StartException("--initial-cluster has " + options.name() + "="
+                    + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls is "
+                    + String.join(",", advertised) + "; they must be the same, or resolve to the same addresses");
+        }
+        return self;
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.state;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.settings.ReleaseVersion;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The oldest version of etcd that can start on the data directory. An etcd reads the entries after the last snapshot
+ * again, and stops at one that sets a cluster version above its own. So when the cluster version falls, this takes a
+ * snapshot, and the storage version follows when that is on disk.
+ */
+public final class StorageVersion {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
+
+    private final Membership membership;
+    private final Supplier<CompletableFuture<Void>> snapshot;
+
+    /** The version before a fall, until the snapshot is on disk; otherwise empty. */
+    private volatile String fallenFrom;
+
+    private boolean snapshotDue;
+
+    /**
+     * @param versionInLog the version before a fall whose snapshot was not taken before the member stopped; otherwise
+     *     empty
+     * @param snapshot takes a snapshot, and completes on the apply loop
+     */
+    public StorageVersion(Membership membership, String versionInLog, Supplier<CompletableFuture<Void>> snapshot) {
+        this.membership = membership;
+        this.snapshot = snapshot;
+        this.fallenFrom = versionInLog;
+        this.snapshotDue = !versionInLog.isEmpty();
+    }
+
+    /** Returns the version, or an empty string while the cluster has none; any thread. */
+    public String current() {
+        // Read this first: it falls after fallenFrom is set.
+        var cluster = membership.clusterVersion();
+        var before = fallenFrom;
+        return ClusterVersions.storageVersion(before.isEmpty() ? cluster : before);
+    }
+
+    /** Called before an entry sets the cluster version. Apply loop. */
+    void setting(String version) {
+        var before = ReleaseVersion.parse(membership.clusterVersion()).orElse(ReleaseVersion.LOWEST);
+        if (ReleaseVersion.parse(version)
+                .filter(next -> next.compareTo(before) < 0)
+                .isPresent()) {
+            LOG.atInfo()
+                    .addKeyValue("prev-cluster-version", before.toString())
+                    .addKeyValue("new-cluster-version", version)
+                    .log("Cluster version downgrade detected, forcing snapshot");
+            fallenFrom = before.toString();
+            snapshotDue = true;
+        }
+    }
+
+    /** Called when the applied entries are visible. Apply loop. */
+    void applied() {
+        if (snapshotDue) {
+            snapshotDue = false;
+            var from = fallenFrom;
+            var unused = snapshot.get().whenComplete((done, failure) -> {
+                if (failure != null) {
+                    snapshotDue = true;
+                } else if (fallenFrom.equals(from)) {
+                    fallenFrom = "";
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.PutRequest;
+import org.kvorum.server.LocalCluster;
+
+/** A member accepts no keys that it cannot delete again, and no deletion that its heap cannot hold. */
+final class DeletionsTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aRangeThatIsTooLargeIsRefusedAndItsPartsAreNot() throws Exception {
+        try (var cluster = new LocalCluster(directory)) {
+            var member = cluster.found("m").member("m");
+            for (int i = 0; i < 100; i++) {
+                LocalCluster.put(member, "k" + i / 10 + i % 10, "");
+            }
+            // It has room for about 60 deletions.
+            var memory = new MemoryBudget(100_000);
+            var deletions = new Deletions();
+            var never = new CompletableFuture<String>();
+
+            assertThatThrownBy(() ->
+                            deletions.propose(delete("k0", "l"), member.keys().store(), memory, () -> never))
+                    .hasMessageStartingWith("etcdserver: the deletion needs too much memory: it has 100 keys");
+            var first = deletions.propose(delete("k0", "k4"), member.keys().store(), memory, () -> never);
+            assertThatThrownBy(() ->
+                            deletions.propose(delete("k4", "k8"), member.keys().store(), memory, () -> never))
+                    .hasMessage(ErrorCode.TOO_MANY_REQUESTS.text());
+            never.complete("done");
+            assertThat(first).isCompleted();
+            assertThat(deletions.propose(delete("k4", "k8"), member.keys().store(), memory, () -> never))
+                    .isCompleted();
+        }
+    }
+
+    @Test
+    void longKeysAndKeysOfLeasesCountWithTheirDeletion() throws Exception {
+        try (var cluster = new LocalCluster(directory)) {
+            var member = cluster.found("m").member("m");
+            LocalCluster.get(member.propose(new LeaseGrantRequest(600, 1), Caller.process()));
+            LocalCluster.get(member.propose(
+                    new PutRequest(Bytes.wrap(new byte[100_000]), Bytes.EMPTY, 1, false, false, false),
+                    Caller.process()));
+
+            assertThat(member.keys().store().indexBytes()).isBetween(399_000L, 401_000L);
+            assertThat(member.leases().lessor().heapBytes()).isGreaterThan(KvStore.DELETION_BYTES);
+        }
+    }
+
+    private static DeleteRangeRequest delete(String key, String end) {
+        return new DeleteRangeRequest(Bytes.utf8(key), Bytes.utf8(end), false);
+    }
+}

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.auth;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Permission;
+
+/**
+ * All users and roles, in memory and in the backend. The rights of a user are computed at its first request after a
+ * change. Changed on the apply loop, read on any thread.
+ */
+final class AuthState {
+    private static final Bytes ENABLED_KEY = Bytes.utf8("authEnabled");
+    private static final Bytes REVISION_KEY = Bytes.utf8("authRevision");
+    private static final Bytes YES = Bytes.of((byte) 1);
+    private static final Bytes NO = Bytes.of((byte) 0);
+
+    /** The revision of a cluster without users. */
+    private static final long FIRST_REVISION = 1;
+
+    private final Backend backend;
+    private final Map<String, User> users = new ConcurrentHashMap<>();
+    private final Map<String, Role> roles = new ConcurrentHashMap<>();
+    private final Map<String, Rights> rights = new ConcurrentHashMap<>();
+    private volatile boolean enabled;
+
+    /**
+     * The revision at which each user got its password. It is not stored, so {@link #restoredRevision} stands in for
+     * earlier changes.
+     */
+    private final Map<String, Long> passwordRevisions = new ConcurrentHashMap<>();
+
+    private volatile long restoredRevision;
+
+    /** Written after the users and roles, so that rights computed for a revision are never older than it. */
+    private volatile long revision;
+
+    /** The rights of a user at a revision. */
+    record Rights(long revision, boolean root, KeySet readable, KeySet writable) {}
+
+    AuthState(Backend backend) {
+        this.backend = backend;
+        restore();
+    }
+
+    /** Reads everything from the backend again. */
+    void restore() {
+        var storedUsers = new HashMap<String, User>();
+        var storedRoles = new HashMap<String, Role>();
+        try (var view = backend.view()) {
+            try (var cursor = view.cursor(Bucket.AUTH_USERS, Bytes.EMPTY, Bytes.EMPTY)) {
+                while (cursor.next()) {
+                    var user = User.decode(cursor.value());
+                    storedUsers.put(user.name(), user);
+                }
+            }
+            try (var cursor = view.cursor(Bucket.AUTH_ROLES, Bytes.EMPTY, Bytes.EMPTY)) {
+                while (cursor.next()) {
+                    var role = Role.decode(cursor.value().compact());
+                    storedRoles.put(role.name(), role);
+                }
+            }
+            // Requests are checked meanwhile: never take away what stays.
+            replace(users, storedUsers);
+            replace(roles, storedRoles);
+            var storedRevision = view.get(Bucket.AUTH, REVISION_KEY);
+            revision = storedRevision == null ? FIRST_REVISION : storedRevision.longAt(0);
+            restoredRevision = revision;
+            passwordRevisions.clear();
+            enabled = YES.equals(view.get(Bucket.AUTH, ENABLED_KEY));
+        }
+        rights.clear();
+    }
+
+    private static <T> void replace(Map<String, T> old, Map<String, T> by) {
+        old.keySet().retainAll(by.keySet());
+        old.putAll(by);
+    }
+
+    boolean isEnabled() {
+        return enabled;
+    }
+
+    long revision() {
+        return revision;
+    }
+
+    @Nullable
+    User user(String name) {
+        return users.get(name);
+    }
+
+    @Nullable
+    Role role(String name) {
+        return roles.get(name);
+    }
+
+    List<String> userNames() {
+        return users.keySet().stream().sorted(User.BYTE_ORDER).toList();
+    }
+
+    List<String> roleNames() {
+        return roles.keySet().stream().sorted(User.BYTE_ORDER).toList();
+    }
+
+    /** Returns the revision at which the user got its password, or a later one. */
+    long passwordRevision(String username) {
+        return passwordRevisions.getOrDefault(username, restoredRevision);
+    }
+
+    @Nullable
+    Rights rightsOf(String username) {
+        long current = revision;
+        var known = rights.get(username);
+        if (known != null && known.revision == current) {
+            return known;
+        }
+        var user = users.get(username);
+        if (user == null) {
+            return null;
+        }
+        var granted = user.roles().stream()
+                .map(roles::get)
+                .filter(role -> role != null)
+                .flatMap(role -> role.permissions().stream())
+                .toList();
+        var computed =
+                new Rights(current, user.isRoot(), keys(granted, Permission.READ), keys(granted, Permission.WRITE));
+        rights.put(username, computed);
+        return computed;
+    }
+
+    /**
+     * Returns the keys of all permissions of a type, including {@link Permission#READ_WRITE}. Unknown types permit
+     * nothing.
+     */
+    private static KeySet keys(List<Permission> permissions, int type) {
+        return KeySet.of(permissions.stream()
+                .filter(permission -> permission.type() == type || permission.type() == Permission.READ_WRITE)
+                .map(Permission::keys)
+                .toList());
+    }
+
+    // ------------------------------------------------------------ changes
+
+    void setEnabled(boolean now) {
+        backend.put(Bucket.AUTH, ENABLED_KEY, now ? YES : NO);
+        enabled = now;
+    }
+
+    /** Stores a user whose password counts from the next revision on. */
+    void putWithNewPassword(User user) {
+        put(user);
+        passwordRevisions.put(user.name(), revision + 1);
+    }
+
+    /** Returns whether there was such a user. */
+    boolean deleteUser(String name) {
+        if (users.remove(name) == null) {
+            return false;
+        }
+        backend.delete(Bucket.AUTH_USERS, Bytes.utf8(name));
+        passwordRevisions.remove(name);
+        return true;
+    }
+
+    /** Deletes a role, and takes it from all users. Returns whether there was such a role. */
+    boolean deleteRole(String name) {
+        if (roles.remove(name) == null) {
+            return false;
+        }
+        backend.delete(Bucket.AUTH_ROLES, Bytes.utf8(name));
+        for (var user : users.values()) {
+            if (user.roles().contains(name)) {
+                put(user.without(name));
+            }
+        }
+        return true;
+    }
+
+    void put(User user) {
+        users.put(user.name(), user);
+        backend.put(Bucket.AUTH_USERS, Bytes.utf8(user.name()), user.encode());
+    }
+
+    void put(Role role) {
+        roles.put(role.name(), role);
+        backend.put(Bucket.AUTH_ROLES, Bytes.utf8(role.name()), role.encode());
+    }
+
+    /** Ends a change. */
+    void incrementRevision() {
+        long next = revision + 1;
+        backend.put(Bucket.AUTH, REVISION_KEY, Bytes.bigEndian(next));
+        revision = next;
+        rights.clear();
+    }
+}

@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.policy;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.policy.Policy;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.RequestOp;
+import org.kvorum.command.RequestText;
+import org.kvorum.command.Touch;
+import org.kvorum.command.TxnRequest;
+import org.kvorum.text.GoDuration;
+import org.kvorum.text.JsonString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a line in JSON for each request that the policy includes, and for each refused login and request. It contains
+ * keys, but never values or passwords. Every field has a bound. Thread-safe; a thread of its own writes the file.
+ */
+final class AuditLog implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
+    private static final int WAITING_MAX = 10_000;
+    private static final int FIELD_CHARS_MAX = 256;
+    private static final int REFUSED_CHARS_MAX = 512;
+    private static final int CHANGED_CHARS_MAX = 4096;
+    private static final Duration FLOOD_INTERVAL = Duration.ofMinutes(1);
+
+    private static final Set<ErrorCode> DENIALS = Set.of(
+            ErrorCode.PERMISSION_DENIED,
+            ErrorCode.INVALID_AUTH_TOKEN,
+            ErrorCode.USER_EMPTY,
+            ErrorCode.USER_NOT_FOUND,
+            ErrorCode.AUTH_OLD_REVISION,
+            ErrorCode.AUTH_FAILED,
+            ErrorCode.NO_PASSWORD_USER);
+
+    private final AuditPolicy policy;
+    private final AuthStore auth;
+    private final Lessor lessor;
+    private final AuditFile file;
+    private final InstantSource clock;
+    private final Ticker ticker;
+    private final EventLoop writer;
+    private final CounterSeries dropped;
+    private final FloodControl floods = new FloodControl();
+    private final Semaphore room = new Semaphore(WAITING_MAX);
+    private volatile boolean closed;
+    private boolean broken;
+
+    /**
+     * Opens the file.
+     *
+     * @param name the name of the file, or {@code stdout}
+     * @throws IOException if it cannot be written
+     */
+    AuditLog(String name, AuditPolicy policy, AuthStore auth, Lessor lessor, Metrics metrics, Environment environment)
+            throws IOException {
+        this.policy = policy;
+        this.auth = auth;
+        this.lessor = lessor;
+        this.file = new AuditFile(name, policy);
+        this.clock = environment.clock();
+        this.ticker = environment.ticker();
+        this.dropped = metrics.counter(
+                        "kvorum_audit_dropped_total", "The number of lines that the audit log had no room for.")
+                .with();
+        this.writer =
+                environment.newEventLoop("kvorum-audit", failure -> LOG.error("the audit log has ended", failure));
+        writer.schedule(FLOOD_INTERVAL, this::endInterval);
+    }
+
+    /**
+     * Begins the line of a request. This must come before the request runs, because a revoked lease no longer has keys.
+     */
+    Entry begin(Request request, Caller caller) {
+        return new Entry(request, caller);
+    }
+
+    /** A request that runs. */
+    final class Entry implements Policy.Completion {
+        private final Request request;
+        private final Caller caller;
+        private final long begunNanos = ticker.nanos();
+
+        /**
+         * For each rule that includes the request, the keys that make it do so: the first ones that are written, or
+         * else that are read.
+         */
+        private final Map<AuditPolicy.Rule, KeyRange> reasons = new LinkedHashMap<>();
+
+        private final boolean included;
+
+        private Entry(Request request, Caller caller) {
+            this.request = request;
+            this.caller = caller;
+            boolean changes = select(true);
+            boolean hasKeys = select(false) || changes;
+            boolean writes = request.method().writes() && !request.method().equals(Method.TXN);
+            this.included = hasKeys ? !reasons.isEmpty() : policy.includes(caller.clientName(), writes);
+        }
+
+        /** Applies the rules to the keys that may change, or to the others. Returns whether there are any. */
+        private boolean select(boolean changed) {
+            boolean any = false;
+            for (var touch : request.touches()) {
+                if (touch.changes() == changed && touch.kind() != Touch.Kind.KEEP) {
+                    for (var keys : keys(touch)) {
+                        any = true;
+                        var rule = policy.including(caller.clientName(), keys, changed);
+                        if (rule != null) {
+                            reasons.putIfAbsent(rule, keys);
+                        }
+                    }
+                }
+            }
+            return any;
+        }
+
+        private List<KeyRange> keys(Touch touch) {
+            boolean worthwhile = touch.lease() == 0 || (policy.hasPrefixes() && auth.checkUser(caller) == null);
+            return worthwhile ? lessor.keysOf(touch) : List.of();
+        }
+
+        /** Writes the line, if the policy includes it or the request was denied. */
+        @Override
+        public void end(@Nullable Object answer, @Nullable Throwable thrown) {
+            var failure = thrown == null ? refusalIn(answer) : Futures.unwrap(thrown);
+            var code = failure instanceof RequestException refused ? refused.error() : null;
+            boolean denied = code != null && DENIALS.contains(code);
+            if (!included && !denied) {
+                return;
+            }
+            boolean login = failure == null && request.method().equals(Method.AUTHENTICATE);
+            boolean cheap = denied || code == ErrorCode.LIMIT_REACHED || (auth.checkUser(caller) != null && !login);
+            if (!cheap || floods.allows(cut(Accounts.client(caller), FIELD_CHARS_MAX))) {
+                add(line(answer, failure == null ? null : RpcException.of(failure), cheap));
+            }
+            if (request.command() instanceof TxnRequest txn
+                    && answer instanceof ApplyResult.Kv kv
+                    && kv.result() instanceof WriteResult.Txn result
+                    && request.text().get().endsWith("... ")) {
+                var keys = new StringBuilder();
+                addChanges(txn, result, keys);
+                continueWith(keys, result.revision());
+            }
+        }
+
+        /**
+         * Lists what a transaction has really changed, because its text was cut. These lines cost their client space in
+         * the database, so it cannot flood with them.
+         */
+        private void addChanges(TxnRequest txn, WriteResult.Txn result, StringBuilder keys) {
+            var branch = result.succeeded() ? txn.success() : txn.failure();
+            for (int i = 0; i < result.responses().size(); i++) {
+                var response = result.responses().get(i);
+                KeyRange changed = null;
+                if (branch.get(i) instanceof RequestOp.Put put) {
+                    changed = KeyRange.single(put.request().key());
+                } else if (branch.get(i) instanceof RequestOp.DeleteRange delete
+                        && response instanceof WriteResult.Deleted done
+                        && 0 < done.deleted()) {
+                    changed = delete.request().range();
+                } else if (branch.get(i) instanceof RequestOp.Txn nested && response instanceof WriteResult.Txn inner) {
+                    addChanges(nested.request(), inner, keys);
+                }
+                if (changed != null && policy.including(caller.clientName(), changed, true) != null) {
+                    keys.append(RequestText.of(changed));
+                    if (CHANGED_CHARS_MAX < keys.length()) {
+                        continueWith(keys, result.revision());
+                    }
+                }
+            }
+        }
+
+        private void continueWith(StringBuilder keys, long revision) {
+            if (!keys.isEmpty()) {
+                var line = start();
+                field(line, "user", cut(caller.clientName(), FIELD_CHARS_MAX));
+                field(line, "changed", keys.toString().strip());
+                add(line.append(',').append(revision(revision)).append('}').toString());
+                keys.setLength(0);
+            }
+        }
+
+        /** The text of a long transaction, and that of a lease, may not show the keys that matched a rule. */
+        private String keysMissingIn(String text) {
+            return reasons.values().stream()
+                    .map(keys -> RequestText.of(keys).strip())
+                    .filter(keys -> !text.contains(keys))
+                    .collect(Collectors.joining(" "));
+        }
+
+        private String line(@Nullable Object answer, @Nullable RpcException error, boolean brief) {
+            var call = caller.call();
+            var remote = call == null ? "" : call.remoteAddress();
+            var text = request.text().get().strip();
+            var line = start();
+            field(line, "user", cut(caller.clientName(), FIELD_CHARS_MAX));
+            field(line, "remote", remote.isEmpty() && caller.kind() == Caller.Kind.PROCESS ? "process" : remote);
+            field(line, "method", call == null ? request.method().path() : call.method());
+            field(line, "request", brief ? cut(text, REFUSED_CHARS_MAX) : text);
+            var hidden = brief ? "" : keysMissingIn(text);
+            if (!hidden.isEmpty()) {
+                field(line, "keys", hidden);
+            }
+            var outcome = outcome(answer);
+            if (!outcome.isEmpty()) {
+                line.append(',').append(outcome);
+            }
+            line.append(",\"code\":").append(error == null ? 0 : error.code().number());
+            if (error != null) {
+                field(line, "error", cut(error.text(), FIELD_CHARS_MAX));
+            }
+            field(line, "took", GoDuration.format(Duration.ofNanos(ticker.nanos() - begunNanos)));
+            return line.append('}').toString();
+        }
+    }
+
+    /** Returns the error that a member answers as a result; {@code null} for none. */
+    private static @Nullable RequestException refusalIn(@Nullable Object answer) {
+        var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
+        if (result instanceof WriteResult.Refused refused) {
+            return new RequestException(refused.error());
+        }
+        if (result instanceof RangeResult.Compacted) {
+            return new RequestException(ErrorCode.COMPACTED);
+        }
+        return result instanceof RangeResult.FutureRevision ? new RequestException(ErrorCode.FUTURE_REVISION) : null;
+    }
+
+    /** Returns the fields for what a request has done. */
+    private static String outcome(@Nullable Object answer) {
+        var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
+        if (result instanceof WriteResult.Txn txn) {
+            return revision(txn.revision()) + ",\"succeeded\":" + txn.succeeded();
+        }
+        if (result instanceof WriteResult.Deleted deleted) {
+            return revision(deleted.revision()) + ",\"deleted\":" + deleted.deleted();
+        }
+        if (result instanceof ApplyResult.LeaseGranted granted) {
+            return revision(granted.revision()) + ",\"lease\":\"" + granted.id() + "\"";
+        }
+        if (result instanceof MemberChange change && change.member().isPresent()) {
+            return "\"member\":\"" + Long.toHexString(change.member().get().id()) + "\"";
+        }
+        if (result instanceof RangeResult.Rows rows) {
+            return revision(rows.revision());
+        }
+        return answer instanceof ApplyResult applied ? revision(applied.revision()) : "";
+    }
+
+    private static String revision(long revision) {
+        return "\"revision\":" + revision;
+    }
+
+    private StringBuilder start() {
+        return new StringBuilder(256)
+                .append("{\"ts\":\"")
+                .append(clock.instant())
+                .append('"');
+    }
+
+    private static void field(StringBuilder line, String name, String value) {
+        line.append(",\"").append(name).append("\":").append(JsonString.quote(value));
+    }
+
+    private static String cut(String text, int charsMax) {
+        return text.length() <= charsMax ? text : text.substring(0, charsMax) + "...";
+    }
+
+    private void add(String line) {
+        if (policy.blocks() && !closed) {
+            room.acquireUninterruptibly();
+        } else if (closed || !room.tryAcquire()) {
+            dropped.increment();
+            return;
+        }
+        writer.execute(() -> {
+            room.release();
+            write(line);
+        });
+    }
+
+    private void endInterval() {
+        writer.schedule(FLOOD_INTERVAL, this::endInterval);
+        summarize();
+    }
+
+    private void summarize() {
+        floods.reset().forEach((client, count) -> {
+            var line = start();
+            field(line, "client", client);
+            write(line.append(",\"omitted\":").append(count).append('}').toString());
+        });
+    }
+
+    private void write(String line) {
+        try {
+            file.write(line);
+            broken = false;
+        } catch (IOException e) {
+            dropped.increment();
+            if (!broken) {
+                broken = true;
+                LOG.atError().addKeyValue("error", e.toString()).log("the audit log cannot be written");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        writer.close();
+        room.release(WAITING_MAX);
+        summarize();
+        try {
+            file.close();
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("the audit log cannot be closed");
+        }
+    }
+}

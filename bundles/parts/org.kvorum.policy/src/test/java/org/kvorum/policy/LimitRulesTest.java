@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.policy;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.telemetry.Metrics;
+
+final class LimitRulesTest {
+    private static final String REACHED = "etcdserver: limit reached: ";
+
+    @Test
+    void ratesFollowTheTimeAndRenewalsHaveTheirOwn() {
+        var now = new AtomicLong();
+        var book = new AccountBook<String>(
+                "user",
+                name -> name,
+                name -> name,
+                Metrics.none(),
+                Metrics.none().counter("", "").with());
+        book.limit(name -> new Limit(2, 0, 0, 0, 0, 0, 0));
+        book.of("a").call(now::get, Method.PUT);
+        book.of("a").call(now::get, Method.PUT);
+
+        assertThatThrownBy(() -> book.of("a").call(now::get, Method.PUT))
+                .hasMessage(REACHED + "user \"a\" may have 2 requests per second: try again in 500ms");
+        book.of("a").call(now::get, Method.LEASE_KEEP_ALIVE);
+        book.of("b").call(now::get, Method.PUT);
+        now.addAndGet(500_000_000);
+        book.of("a").call(now::get, Method.PUT);
+    }
+
+    @Test
+    void invalidRulesAreExplained() {
+        Map.of(
+                        "{\"users\": [\"a\"], \"keys\": 1}",
+                        "limits.json: [keys] can only be limited for \"prefixes\"",
+                        "{\"keys\": 1}",
+                        "either \"users\" or \"prefixes\"",
+                        "{\"users\": [\"a\"], \"watches\": 0}",
+                        "a whole number above 0",
+                        "{\"users\": \"a\"}",
+                        "\"users\" must be a list in square brackets, but is \"a\"",
+                        "{\"prefixes\": [\"a\"], \"storedBytes\": \"5MB\"}",
+                        "\"storedBytes\" must be a whole number",
+                        "{\"users\": [\"a\"], \"watches\": 1.5}",
+                        "\"watches\" must be a whole number",
+                        "{\"users\": [\"a\"]},",
+                        "a comma too many",
+                        "{",
+                        "not valid JSON",
+                        "{\"users\": [\"a\", \"a\"]}",
+                        "two rules",
+                        "{\"user\": [\"a\"]}",
+                        "unknown name \"user\"")
+                .forEach((rule, text) -> assertThatThrownBy(
+                                () -> Limits.parse("limits.json", "{\"limits\": [" + rule + "]}"))
+                        .hasMessageContaining(text));
+    }
+}

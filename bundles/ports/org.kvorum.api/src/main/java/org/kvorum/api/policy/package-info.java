@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The rules of an operator for requests: limits, and an audit log. Implemented by {@code org.kvorum.policy}, called by
+ * the member's admission on the thread of each request.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.api.policy;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
