@@ -18,6 +18,7 @@
   <modules>
     <module>bench</module>
     <module>checker</module>
+    <module>client</module>
     <module>examples</module>
     <module>embedded</module>
     <module>karaf</module>

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import org.kvorum.api.client.Client;
+
+final class InProcessTest extends ClientContract {
+    @Override
+    boolean isEtcd() {
+        return false;
+    }
+
+    @Override
+    Client connect() {
+        return server.embedded().client();
+    }
+}

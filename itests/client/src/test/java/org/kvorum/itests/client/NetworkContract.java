@@ -1,0 +1,321 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.WatchRequest;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.client.KvorumClient;
+import org.kvorum.client.net.Balancer;
+import org.kvorum.client.net.ConnectionOptions;
+import org.kvorum.client.net.Dialer;
+import org.kvorum.client.recipe.Election;
+import org.kvorum.client.recipe.PrefixCache;
+import org.kvorum.client.recipe.Registration;
+import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.tls.TestCertificates;
+import org.kvorum.tls.TlsFiles;
+
+/** What the client does over a network that fails, with users and with TLS. */
+abstract class NetworkContract extends ClientContract {
+    private static final Duration SHORT = Duration.ofSeconds(1);
+
+    @Override
+    Client connect() {
+        return patient(server.url()).connect();
+    }
+
+    private static KvorumClient.Builder patient(String... endpoints) {
+        return KvorumClient.builder().endpoints(endpoints).timeout(Duration.ofMinutes(2));
+    }
+
+    /** Returns why a client cannot connect. A busy machine may need several attempts to find that out. */
+    private static String problem(KvorumClient.Builder builder) {
+        try (var unlucky = builder.timeout(Duration.ofMillis(300)).connect()) {
+            while (true) {
+                var error = failure(unlucky.keyValue().put("k", "v"));
+                assertThat(error.code()).isEqualTo(ErrorCode.UNREACHABLE);
+                assertThat(error.isIndeterminate()).isFalse();
+                if (!error.getMessage().contains("no answer so far")) {
+                    return error.getMessage();
+                }
+            }
+        }
+    }
+
+    @Test
+    void aWriteWithALostAnswerIsUnknownAndNotRepeated() throws Exception {
+        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+            far.keyValue().get(p).join();
+            relay.loseAnswers();
+            var write = far.keyValue().put(p + "k", "v");
+            var read = far.keyValue().txn(Txn.when().then(Get.key(p + "k")));
+            await(() -> count(p) == 1);
+            relay.cut();
+            var later = failure(write);
+            var unsent = far.keyValue().put(p + "later", "v");
+            relay.heal();
+
+            assertThat(later.code()).isEqualTo(ErrorCode.CONNECTION_LOST);
+            assertThat(later.isIndeterminate()).isTrue();
+            read.get();
+            unsent.get();
+            assertThat(kv.get(Get.prefix(p)).join().entries()).extracting(Entry::version).containsExactly(1L, 1L);
+        }
+    }
+
+    @Test
+    void aLockWithALostAnswerIsStillTaken() throws Exception {
+        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+            var lease = far.leases().hold(TTL).join();
+            relay.loseAnswers();
+            var lock = far.locks().lock(Bytes.utf8(p + "l"), lease);
+            await(() -> count(p) == 1);
+            relay.cut();
+            relay.heal();
+            lock.get().release().join();
+            assertThat(count(p)).isZero();
+        }
+    }
+
+    @Test
+    void leavesAMemberThatIsSilent() throws Exception {
+        try (var one = new Relay(server); var two = new Relay(server)) {
+            two.cut();
+            try (var far = patient(one.url(), two.url(), "127.0.0.1:1").connect()) {
+                var lease = far.leases().hold(Duration.ofSeconds(12)).join();
+                far.watch().watch(WatchRequest.prefix(p), heard).created().join();
+                two.heal();
+                one.loseAnswers();
+                kv.put(p + "k", "v").join();
+
+                // only a ping finds out that the watch is dead, and that takes longer than the lease lives
+                heard.expect("k=v");
+                assertThat(lease.lost()).isNotDone();
+            }
+        }
+    }
+
+    @Test
+    void watchesAndCachesContinueAfterABreak() throws Exception {
+        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+            var changes = new Heard();
+            PrefixCache.open(far, p, changes).join();
+            far.watch().watch(WatchRequest.prefix(p), heard).created().join();
+            relay.cut();
+            kv.put(p + "a", "1").join();
+            relay.heal();
+            heard.expect("a=1");
+            changes.expect("a=1");
+
+            relay.cut();
+            kv.delete(p + "a").join();
+            kv.compact(kv.put(p + "b", "2").join().revision(), true).join();
+            relay.heal();
+            heard.expect("compacted 1", "b=2");
+            changes.expect("a deleted was 1, b=2");
+        }
+    }
+
+    @Test
+    void aLeaseIsReportedLostAndARegistrationComesBack() throws Exception {
+        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+            var lock = far.locks().lock(p + "l", Duration.ofSeconds(4)).join();
+            Registration.open(far, p + "me", "here", Duration.ofSeconds(4)).join();
+            relay.cut();
+
+            lock.lost().get();
+            await(() -> count(p) == 0);
+            relay.heal();
+            await(() -> kv.get(p + "me").join().isPresent());
+        }
+    }
+
+    @Test
+    void aWatchEndsAtAnotherCluster(@TempDir Path directory) throws Exception {
+        try (var other = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
+                var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
+            far.watch().watch(WatchRequest.prefix(p), heard).created().join();
+            relay.leadTo(other);
+            relay.cut();
+            relay.heal();
+            assertThat(heard.next()).contains("another cluster");
+        }
+    }
+
+    @Test
+    void learnsTheEndpointsFromTheCluster() throws Exception {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).syncEndpoints(Duration.ofMillis(50)).timeout(SHORT).connect()) {
+            await(() -> {
+                relay.heal();
+                LockSupport.parkNanos(300_000_000);
+                relay.cut();
+                return far.keyValue().get(p).handle((found, failure) -> failure == null).join();
+            });
+        }
+    }
+
+    @Test
+    void closingReleasesALockThatWasJustClosed() {
+        try (var other = connect(); var lock = other.locks().lock(p + "l", TTL).join()) {
+            assertThat(lock.lost()).isNotDone();
+        }
+        assertThat(client.locks().lock(p + "l", TTL).join().lost()).isNotDone();
+        client.close();
+        assertThat(failure(kv.get(p)).code()).isEqualTo(ErrorCode.CLIENT_CLOSED);
+    }
+
+    @Test
+    void logsInAgainAfterARestart(@TempDir Path directory) throws Exception {
+        try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
+                var root = patient(guarded.url()).user("root", "secret").connect();
+                var guesser = patient(guarded.url()).user("root", "guess").connect()) {
+            root.keyValue().put(p + "k", "open").join();
+            enableAuthentication(guarded);
+            root.watch().watch(WatchRequest.prefix(p), heard);
+            root.keyValue().put(p + "k", "1").join();
+            heard.expect("k=1");
+            assertThat(failure(guesser.keyValue().get(p)).code()).isEqualTo(ErrorCode.AUTH_FAILED);
+
+            guarded.close();
+            guarded.start();
+            root.keyValue().get(p).join();
+            root.keyValue().put(p + "k", "2").join();
+            heard.expect("k=2");
+
+            // That ends all tokens.
+            call(guarded, "secret", Method.USER_CHANGE_PASSWORD, new WireWriter(16).string(1, "root").string(2, "secret"));
+            var later = new Heard();
+            root.watch().watch(WatchRequest.prefix(p), later);
+            root.keyValue().put(p + "k", "3").join();
+            later.expect("k=3");
+        }
+    }
+
+    private static void enableAuthentication(Server server) throws IOException {
+        call(server, "", Method.USER_ADD, new WireWriter(16).string(1, "root").string(2, "secret"));
+        call(server, "", Method.USER_GRANT_ROLE, new WireWriter(16).string(1, "root").string(2, "root"));
+        call(server, "", Method.AUTH_ENABLE, new WireWriter(0));
+    }
+
+    private static void call(Server server, String password, Method method, WireWriter request) throws IOException {
+        var options = new ConnectionOptions(
+                ConnectionOptions.tls(TlsFiles.NONE, "", false), false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, 1 << 20);
+        try (var scheduler = Scheduler.system();
+                var balancer = new Balancer(List.of(server.url()), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST)) {
+            new RpcClient(balancer, new Credentials(password.isEmpty() ? "" : "root", password, ""), scheduler)
+                    .call(method, request.toBytes(), CallOptions.within(Duration.ZERO))
+                    .join();
+            assertThat(new Dialer(options, scheduler).page(server.url(), "/version", Duration.ZERO)).contains("etcdserver");
+        }
+    }
+
+    @Test
+    void saysWhyItCannotConnect() {
+        assertThat(problem(patient("127.0.0.1:1"))).contains("dial tcp 127.0.0.1:1: connect: connection refused");
+        assertThat(problem(patient(server.url().replace("http", "https")))).containsAnyOf("must begin with http://", "check the scheme");
+        assertThatThrownBy(() -> KvorumClient.connect("localhost")).hasMessageContaining("write HOST:PORT");
+        assertThatThrownBy(() -> patient("localhost:1").trustedCa(Path.of("missing.pem")).connect()).hasMessageContaining("missing.pem");
+    }
+
+    @Test
+    void usesTlsAndReloadsItsFiles(@TempDir Path directory) throws Exception {
+        var authority = TestCertificates.authority(directory, "ca");
+        var stranger = TestCertificates.authority(directory, "other").issue("stranger");
+        var own = authority.issue("server", "127.0.0.1");
+        var user = authority.issue("user");
+        try (var secure = new Server(
+                isEtcd(),
+                directory,
+                "https://127.0.0.1:PORT",
+                "cert-file", own.certificateFile(),
+                "key-file", own.keyFile(),
+                "trusted-ca-file", authority.file(),
+                "client-cert-auth", true)) {
+            Supplier<KvorumClient.Builder> trusting = () -> patient(secure.url()).trustedCa(authority.file());
+            assertThat(problem(patient(secure.url().replace("https", "http")))).contains("must begin with https://");
+            assertThat(problem(patient(secure.url()))).contains("unknown authority");
+            assertThat(problem(trusting.get().serverName("wrong"))).contains("valid for 127.0.0.1, not wrong");
+            assertThat(problem(trusting.get())).contains("certificate of the client");
+
+            try (var rotated = trusting.get().certificate(stranger.certificateFile(), stranger.keyFile()).connect()) {
+                var write = rotated.keyValue().put(Bytes.utf8("k"), Bytes.wrap(new byte[1_000_000]));
+                Files.write(stranger.certificateFile(), Files.readAllBytes(user.certificateFile()));
+                Files.write(stranger.keyFile(), Files.readAllBytes(user.keyFile()));
+                write.get();
+                assertThat(rotated.keyValue().get("k").join().orElseThrow().value().length()).isEqualTo(1_000_000);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unix", "unixs"})
+    void usesUnixSockets(String scheme, @TempDir Path directory) {
+        var authority = TestCertificates.authority(directory, "ca");
+        var own = authority.issue("server", "localhost");
+        var url = scheme + "://" + directory.resolve("s");
+        try (var local = new Server(isEtcd(), directory, url, "cert-file", own.certificateFile(), "key-file", own.keyFile());
+                var near = patient(local.url()).trustedCa(authority.file()).connect()) {
+            assertThat(near.keyValue().put("k", "v").join().revision()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
+    void sharesLocksAndElectionsWithEtcdctl() throws Exception {
+        var lock = client.locks().lock(p + "l", TTL).join();
+        var election = new Election(client, p + "e");
+        var locker = etcdctl("lock", p + "l");
+        var candidate = etcdctl("elect", p + "e", "go");
+        try {
+            await(() -> count(p) == 3);
+            assertThat(locker.getInputStream().available()).isZero();
+            lock.release().join();
+            assertThat(locker.inputReader().readLine()).startsWith(p + "l/");
+            assertThat(client.locks().tryLock(p + "l", TTL).join()).isEmpty();
+
+            var campaign = election.campaign("java", TTL);
+            assertThat(election.leader().join().map(Entry::text)).contains("go");
+            assertThat(candidate.inputReader().readLine()).startsWith(p + "e/");
+            assertThat(campaign).isNotDone();
+            candidate.toHandle().destroy();
+            campaign.get();
+            assertThat(election.leader().join().map(Entry::text)).contains("java");
+        } finally {
+            locker.destroyForcibly();
+            candidate.destroyForcibly();
+        }
+    }
+
+    private Process etcdctl(String... words) throws IOException {
+        var line = new ArrayList<>(List.of(Server.program("etcdctl").toString(), "--endpoints=" + server.url()));
+        line.addAll(List.of(words));
+        return new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    }
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.embed.KvorumConfig;
+import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.FreePorts;
+
+/** A cluster of one member: Kvorum in this process, or real etcd. */
+final class Server implements AutoCloseable {
+    private final boolean etcd;
+    private final Path directory;
+    private final String url;
+    private final Map<String, String> flags = new TreeMap<>();
+    private @Nullable KvorumServer embedded;
+    private @Nullable Process process;
+
+    /**
+     * Starts a member.
+     *
+     * @param url its client URL, in which PORT stands for a free port
+     * @param further flags and their values, in turn
+     */
+    Server(boolean etcd, Path directory, String url, Object... further) {
+        int[] ports = FreePorts.of(2);
+        var peer = "http://127.0.0.1:" + ports[1];
+        this.etcd = etcd;
+        this.directory = directory;
+        this.url = url.replace("PORT", "" + ports[0]);
+        flags.putAll(Map.of(
+                "listen-client-urls", this.url,
+                "advertise-client-urls", this.url,
+                "listen-peer-urls", peer,
+                "initial-advertise-peer-urls", peer,
+                "initial-cluster", "m=" + peer,
+                "name", "m",
+                "heartbeat-interval", "30",
+                "election-timeout", "300",
+                "bcrypt-cost", "4"));
+        for (int i = 0; i < further.length; i += 2) {
+            flags.put(further[i].toString(), further[i + 1].toString());
+        }
+        start();
+    }
+
+    static Path program(String name) {
+        return Path.of(System.getenv("KVORUM_ETCDS"), "3.7.5", name);
+    }
+
+    String url() {
+        return url;
+    }
+
+    KvorumServer embedded() {
+        return Objects.requireNonNull(embedded);
+    }
+
+    void start() {
+        if (!etcd) {
+            var config = KvorumConfig.in(directory.resolve("data"));
+            for (var flag : flags.entrySet()) {
+                config = config.flag(flag.getKey(), flag.getValue());
+            }
+            embedded = KvorumServer.start(config);
+            return;
+        }
+        var words = new ArrayList<>(List.of(program("etcd").toString(), "--data-dir=" + directory.resolve("data")));
+        flags.forEach((name, value) -> words.add("--" + name + "=" + value));
+        try {
+            var log = Files.createTempFile(Files.createDirectories(directory), "etcd", ".log");
+            var started = new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+            process = started;
+            while (!Files.readString(log).contains("serving client traffic")) {
+                assertThat(started.isAlive()).as(Files.readString(log)).isTrue();
+                LockSupport.parkNanos(20_000_000);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Kills the member. It can be started again. */
+    @Override
+    public void close() {
+        if (embedded != null) {
+            embedded.kill();
+        }
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}
