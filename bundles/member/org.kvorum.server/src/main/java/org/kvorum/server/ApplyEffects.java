@@ -58,7 +58,7 @@ record ApplyEffects(
         if (leadsIn(term)) {
             runtime.options().skippedEntries().requireOlderThan(index);
             state.lessor().promote(runtime.options().electionTimeout());
-            clusterVersions.hasten();
+            clusterVersions.checkSoon();
             if (!leadsIn(term)) {
                 // Deposed meanwhile. The demotion on the raft loop may have run before the promotion above: repeat it.
                 state.lessor().demote();

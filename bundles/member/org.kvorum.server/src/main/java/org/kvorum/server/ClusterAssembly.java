@@ -20,8 +20,8 @@ import org.kvorum.server.cluster.MemberVersions;
 import org.kvorum.server.cluster.Promotion;
 import org.kvorum.server.cluster.QuorumGuard;
 import org.kvorum.server.cluster.Reconfiguration;
-import org.kvorum.server.log.Handover;
-import org.kvorum.server.log.Resignation;
+import org.kvorum.server.log.LeaderTransfer;
+import org.kvorum.server.log.StepDown;
 import org.kvorum.server.request.Proposer;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.settings.ReleaseVersion;
@@ -41,8 +41,8 @@ final class ClusterAssembly {
 
     final Reconfiguration reconfiguration;
     final Promotion promotion;
-    final Handover handover;
-    final Resignation resignation;
+    final LeaderTransfer leaderTransfer;
+    final StepDown stepDown;
     final ClusterVersions versions;
     final Downgrades downgrades;
     final CorruptionChecks corruptionChecks;
@@ -72,10 +72,10 @@ final class ClusterAssembly {
                 loop,
                 runtime.environment().clock(),
                 runtime.failPoints());
-        var standing = new Promotion.Standing(
+        var view = new Promotion.RaftView(
                 id, leader, consensus::status, () -> consensus.view().commit(), raft.applied::get);
         promotion = new Promotion(
-                standing,
+                view,
                 reconfiguration,
                 membership,
                 peers::client,
@@ -83,7 +83,7 @@ final class ClusterAssembly {
                 ticker,
                 options.requestTimeout(),
                 runtime.metrics());
-        handover = new Handover(
+        leaderTransfer = new LeaderTransfer(
                 id,
                 leader,
                 membership,
@@ -92,7 +92,7 @@ final class ClusterAssembly {
                 ticker,
                 options.electionTimeout(),
                 options.requestTimeout());
-        resignation = new Resignation(
+        stepDown = new StepDown(
                 consensus,
                 () -> 0 < peers.connectedVoters(),
                 loop,
@@ -103,7 +103,7 @@ final class ClusterAssembly {
         memberVersions = new MemberVersions(id, membership, peers::client, maxClusterVersion(options, data));
         versions = new ClusterVersions(loop, membership, isLeader, memberVersions, proposer::propose);
         downgrades = new Downgrades(membership, raft.barrier::linearizable, proposer::propose);
-        var own = new CorruptionChecks.Own(
+        var own = new CorruptionChecks.LocalMember(
                 id,
                 data.clusterId(),
                 revision -> runtime.offload(() -> store.hashKv(revision)),
@@ -127,7 +127,7 @@ final class ClusterAssembly {
         var options = runtime.options();
         var loop = runtime.loops().raft();
         BooleanSupplier closed = runtime.lifecycle()::isClosed;
-        joining.hastenElection();
+        joining.advanceElection();
         versions.start();
         downgrades.endWhenReached(loop, options.downgradeCheckInterval(), isLeader, memberVersions, closed);
         corruptionChecks.compareRegularly(loop, options.config().get(Setting.CORRUPT_CHECK_TIME));

@@ -21,16 +21,16 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
-import org.kvorum.server.cluster.PeerTraffic;
+import org.kvorum.server.cluster.RaftPeerHandler;
+import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
-import org.kvorum.server.lease.LeaseKeeping;
 import org.kvorum.server.request.ClusterRequests;
 import org.kvorum.server.request.DiagnosticRequests;
 import org.kvorum.server.request.Dispatcher;
 import org.kvorum.server.request.KeyRequests;
 import org.kvorum.server.request.LeaseRequests;
 import org.kvorum.server.request.MaintenanceRequests;
-import org.kvorum.server.request.PeerAnswers;
+import org.kvorum.server.request.PeerRequests;
 import org.kvorum.server.request.Proposer;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.request.Reads;
@@ -121,14 +121,14 @@ final class MemberAssembly {
                 raft.applied::get,
                 storage.persistence.storageVersion());
         leaseExpiry = newLeaseExpiry();
-        var leases = newLeaseKeeping();
+        var leases = newLeaderLeases();
         roles = newRoles(leases);
 
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
-                new PeerTraffic(raft.consensus, data.membership(), lifecycle::fail, runtime.failPoints()),
-                new PeerAnswers(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion)));
+                new RaftPeerHandler(raft.consensus, data.membership(), lifecycle::fail, runtime.failPoints()),
+                new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion)));
     }
 
     /**
@@ -175,20 +175,20 @@ final class MemberAssembly {
         }
     }
 
-    private LeaseKeeping newLeaseKeeping() {
-        return new LeaseKeeping(
-                new LeaseKeeping.Cluster(
+    private LeaderLeases newLeaderLeases() {
+        return new LeaderLeases(
+                new LeaderLeases.Cluster(
                         data.memberId(), raft.leadership::leader, data.membership(), raft.peers::client),
                 runtime.loops().raft(),
                 runtime.ticker(),
                 state.machine.lessor(),
                 leaseExpiry,
-                new LeaseKeeping.Proofs(raft.barrier::linearizable, raft.barrier::leasesCurrent),
+                new LeaderLeases.Barriers(raft.barrier::linearizable, raft.barrier::leasesCurrent),
                 runtime.options().requestTimeout(),
                 runtime.failPoints());
     }
 
-    private Roles newRoles(LeaseKeeping leases) {
+    private Roles newRoles(LeaderLeases leases) {
         var machine = state.machine;
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
@@ -207,7 +207,7 @@ final class MemberAssembly {
                         storage.defragmentation,
                         storage.databaseImages,
                         storage.persistence.engineSwitch(),
-                        cluster.handover,
+                        cluster.leaderTransfer,
                         cluster.downgrades,
                         cluster.versions),
                 new UserRequests(dispatcher, machine.auth(), logins),
@@ -283,12 +283,12 @@ final class MemberAssembly {
                     .disk()
                     .syncDirectory(options.memberDirectory()));
         }
-        watchdog.start(new Watchdog.Duties(
+        watchdog.start(new Watchdog.Consensus(
                 () -> raft.consensus.view().commit(),
                 raft.applied::get,
                 () -> state.machine.alarms().list(Alarms.CORRUPT).stream()
                         .anyMatch(alarm -> alarm.memberId() == data.memberId()),
-                raft.consensus::setUnfit));
+                raft.consensus::setIneligible));
     }
 
     /** Closes every part, even if one of them fails to close: the process may continue and start the member again. */

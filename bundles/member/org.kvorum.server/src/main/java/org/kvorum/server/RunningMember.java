@@ -135,7 +135,7 @@ public final class RunningMember implements Member, AutoCloseable {
 
     /** Transfers the leadership, and declines it from now on. Completes when another member leads, or none can. */
     public CompletableFuture<Void> resign() {
-        return lifecycle.isStopped() ? CompletableFuture.completedFuture(null) : parts.cluster.resignation.run();
+        return lifecycle.isStopped() ? CompletableFuture.completedFuture(null) : parts.cluster.stepDown.run();
     }
 
     /** Like {@link #resign}, but blocks. */

@@ -13,7 +13,7 @@ import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.CommandExecution;
 import org.kvorum.server.apply.CommandExecutor;
 import org.kvorum.server.apply.CorruptGuard;
-import org.kvorum.server.apply.Observation;
+import org.kvorum.server.apply.MeteredExecutor;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.apply.QuotaGuard;
 import org.kvorum.server.apply.RequestTimes;
@@ -97,7 +97,7 @@ final class StateAssembly {
                 machine.store(), machine.lessor(), alarms, machine.membership(), machine.auth(), hub::accessChanged);
         var permitted = new AuthGuard(permissions, new QuotaGuard(quota, raiseSpaceAlarm, execution));
         var guarded = new CorruptGuard(alarms, new SpaceGuard(alarms, permitted));
-        return new Observation(
+        return new MeteredExecutor(
                 (envelope, index, wanted) -> {
                     persistence.beforeApplying(envelope.command());
                     return guarded.execute(envelope, index, wanted);

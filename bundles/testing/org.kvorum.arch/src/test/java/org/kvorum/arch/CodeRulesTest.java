@@ -22,6 +22,7 @@ final class CodeRulesTest {
 
     /** The classes that may have one, and why. */
     private static final Map<String, String> WITH_MUTABLE_STATICS = Map.of(
+            "Setting", "its table is filled only while the class is initialized",
             "Method", "its table is filled only while the class is initialized",
             "SystemEnvironment", "a process has one heap",
             "FreePorts", "the servers of a process must not get the same port",
@@ -29,8 +30,8 @@ final class CodeRulesTest {
 
     private static final Pattern UNWRAPPING = Pattern.compile("instanceof (Completion|Execution)Exception");
 
-    /** The others are below {@code api}, and also look into the wrappers of Netty. */
-    private static final Set<String> UNWRAPPERS = Set.of("Futures", "Defects", "HandshakeEnd");
+    /** {@code Defects} is below {@code api}, and also looks into the wrappers of Netty. */
+    private static final Set<String> UNWRAPPERS = Set.of("Futures", "Defects");
 
     @Test
     void membersOfOneProcessShareNoMutableStatics() {

@@ -11,6 +11,7 @@ import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
@@ -28,6 +29,7 @@ import org.kvorum.command.TxnRequest;
 /** {@code etcdserverpb.KV}. */
 public final class KvService implements RpcService {
     private final Member member;
+    private final MemberKeys keys;
     private final Headers headers;
     private final Responses responses;
     private final LongResponses longResponses;
@@ -39,6 +41,7 @@ public final class KvService implements RpcService {
     public KvService(Member member, int txnOpsMax, long requestBytesMax, FailPoints failPoints) {
         this.failPoints = failPoints;
         this.member = member;
+        this.keys = member.keys();
         this.headers = new Headers(member);
         this.responses = new Responses(headers);
         this.longResponses = new LongResponses(headers);
@@ -70,7 +73,7 @@ public final class KvService implements RpcService {
         var request = RangeRequest.decode(message);
         if (!Calls.refused(RequestChecks.range(request), reply)) {
             Calls.answer(
-                    member.keys().range(request, context.caller()),
+                    keys.range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
                     result -> responses.range(rows(result)));
@@ -98,7 +101,7 @@ public final class KvService implements RpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!Calls.refused(checks.txn(request), reply)) {
-            Calls.answer(member.keys().txn(request, context.caller()), reply, longResponses::of, this::written);
+            Calls.answer(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
         }
     }
 

@@ -24,22 +24,10 @@ import org.kvorum.server.auth.Permissions;
  *
  * Nothing is counted or looked up for a caller before the first step has passed. Thread-safe; blocks only if the audit
  * policy says so.
+ *
+ * @param catchUp completes when this member has applied everything that was acknowledged before
  */
-public final class Admission {
-    private final Permissions permissions;
-    private final Supplier<CompletableFuture<Void>> catchUp;
-    private final Policy policy;
-
-    /**
-     * Creates the admission.
-     *
-     * @param catchUp completes when this member has applied everything that was acknowledged before
-     */
-    public Admission(Permissions permissions, Policy policy, Supplier<CompletableFuture<Void>> catchUp) {
-        this.permissions = permissions;
-        this.policy = policy;
-        this.catchUp = catchUp;
-    }
+public record Admission(Permissions permissions, Policy policy, Supplier<CompletableFuture<Void>> catchUp) {
 
     /**
      * Admits a request and runs it.
@@ -71,9 +59,7 @@ public final class Admission {
             Request request, Caller first, Function<Caller, CompletableFuture<T>> action) {
         var caller = permissions.renewed(first);
         var refusal = permissions.check(request, caller);
-        return refusal == null
-                ? withinLimits(request, caller, action)
-                : CompletableFuture.failedFuture(new RequestException(refusal));
+        return refusal == null ? withinLimits(request, caller, action) : RequestException.failed(refusal);
     }
 
     private <T> CompletableFuture<T> withinLimits(

@@ -69,7 +69,7 @@ public final class RequestTimes {
         return ticker.nanos();
     }
 
-    /** Records the time of a write that is answered now. {@link Observation} checks how long it takes to apply. */
+    /** Records the time of a write that is answered now. {@link MeteredExecutor} checks how long it takes to apply. */
     public void written(Command request, long begunNanos, boolean success) {
         observe(names.computeIfAbsent(request.getClass(), RequestText::name), success, ticker.nanos() - begunNanos);
     }

@@ -92,7 +92,7 @@ public final class Logins implements AutoCloseable {
     /** Returns the hash of a new password. */
     public CompletableFuture<String> hash(String password, Caller caller) {
         return AuthStore.PASSWORD_BYTES_MAX < password.getBytes(StandardCharsets.UTF_8).length
-                ? CompletableFuture.failedFuture(new RequestException(ErrorCode.PASSWORD_TOO_LONG))
+                ? RequestException.failed(ErrorCode.PASSWORD_TOO_LONG)
                 : run(caller, "", () -> auth.hash(password));
     }
 
@@ -105,7 +105,7 @@ public final class Logins implements AutoCloseable {
     private <T> CompletableFuture<T> run(Caller caller, String username, Callable<T> work) {
         var target = loop();
         if (target == null) {
-            return CompletableFuture.failedFuture(new RequestException(ErrorCode.STOPPED));
+            return RequestException.failed(ErrorCode.STOPPED);
         }
         var job = new Job<>(work, new CompletableFuture<>());
         var refused = waiting.add(caller.call() == null ? "" : caller.call().remoteHost(), username, job);

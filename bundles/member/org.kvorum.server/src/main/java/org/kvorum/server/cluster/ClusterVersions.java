@@ -57,20 +57,20 @@ public final class ClusterVersions {
 
     /** Starts the regular checks; any thread. */
     public void start() {
-        loop.execute(this::askFromTimeToTime);
+        loop.execute(this::askPeriodically);
     }
 
     /** Checks at once, for example after this member has become the leader; any thread. */
-    public void hasten() {
+    public void checkSoon() {
         loop.execute(this::ask);
     }
 
-    private void askFromTimeToTime() {
+    private void askPeriodically() {
         ask();
         boolean settled = current()
                 .filter(version -> !version.equals(ReleaseVersion.LOWEST))
                 .isPresent();
-        loop.schedule(settled ? INTERVAL : FIRST_INTERVAL, this::askFromTimeToTime);
+        loop.schedule(settled ? INTERVAL : FIRST_INTERVAL, this::askPeriodically);
     }
 
     private void ask() {

@@ -31,7 +31,7 @@ public final class CorruptionChecks {
     /** The time for one answer. A peer reads all of its records for it. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final Own own;
+    private final LocalMember own;
     private final Membership membership;
     private final Supplier<PeerClient> client;
     private final LongConsumer alarm;
@@ -44,23 +44,23 @@ public final class CorruptionChecks {
      * @param compactions returns the hashes of its latest compactions, oldest first
      * @param catchUp completes when it has applied everything that was acknowledged before
      * @param leading returns whether it is the leader; only a leader compares regularly
-     * @param over returns whether it has stopped
+     * @param stopped returns whether it has stopped
      */
-    public record Own(
+    public record LocalMember(
             long id,
             long clusterId,
             LongFunction<CompletableFuture<KvHash>> hash,
             Supplier<List<KvHash.Value>> compactions,
             Supplier<CompletableFuture<Void>> catchUp,
             BooleanSupplier leading,
-            BooleanSupplier over) {}
+            BooleanSupplier stopped) {}
 
     /**
      * Creates the checks.
      *
      * @param alarm raises the alarm for a member; 0 if it is unknown which one is corrupt
      */
-    public CorruptionChecks(Own own, Membership membership, Supplier<PeerClient> client, LongConsumer alarm) {
+    public CorruptionChecks(LocalMember own, Membership membership, Supplier<PeerClient> client, LongConsumer alarm) {
         this.own = own;
         this.membership = membership;
         this.client = client;
@@ -128,7 +128,7 @@ public final class CorruptionChecks {
             return;
         }
         loop.schedule(interval, () -> {
-            if (own.over().getAsBoolean()) {
+            if (own.stopped().getAsBoolean()) {
                 return;
             }
             var checked = own.leading().getAsBoolean() ? check.get() : CompletableFuture.<Void>completedFuture(null);

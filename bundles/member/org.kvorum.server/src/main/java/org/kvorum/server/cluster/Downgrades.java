@@ -22,28 +22,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts and ends downgrades of the cluster. During a downgrade, each member can be replaced by one of the target
  * version. After the last one, the leader ends the downgrade. Thread-safe.
+ *
+ * @param catchUp completes when this member has applied everything that was acknowledged before
+ * @param propose proposes a command and completes when it is applied
  */
-public final class Downgrades {
+public record Downgrades(
+        Membership membership,
+        Supplier<CompletableFuture<Void>> catchUp,
+        Function<Command, CompletableFuture<ApplyResult>> propose) {
     private static final Logger LOG = LoggerFactory.getLogger(Downgrades.class);
-
-    private final Membership membership;
-    private final Supplier<CompletableFuture<Void>> catchUp;
-    private final Function<Command, CompletableFuture<ApplyResult>> propose;
-
-    /**
-     * Creates the downgrades.
-     *
-     * @param catchUp completes when this member has applied everything that was acknowledged before
-     * @param propose proposes a command and completes when it is applied
-     */
-    public Downgrades(
-            Membership membership,
-            Supplier<CompletableFuture<Void>> catchUp,
-            Function<Command, CompletableFuture<ApplyResult>> propose) {
-        this.membership = membership;
-        this.catchUp = catchUp;
-        this.propose = propose;
-    }
 
     /** Performs the action and completes with the cluster version. */
     public CompletableFuture<String> run(DowngradeAction action, String version) {
@@ -127,6 +114,6 @@ public final class Downgrades {
     }
 
     private static <T> CompletableFuture<T> failed(ErrorCode error) {
-        return CompletableFuture.failedFuture(new RequestException(error));
+        return RequestException.failed(error);
     }
 }

@@ -22,11 +22,11 @@ public final class Joining {
 
     /**
      * For this long after its start, a member may campaign before the election timeout. It checks at each
-     * {@link #HASTE_INTERVAL} whether enough members are connected.
+     * {@link #ADVANCE_INTERVAL} whether enough members are connected.
      */
-    private static final Duration HASTE = Duration.ofSeconds(5);
+    private static final Duration ADVANCE_PERIOD = Duration.ofSeconds(5);
 
-    private static final Duration HASTE_INTERVAL = Duration.ofMillis(20);
+    private static final Duration ADVANCE_INTERVAL = Duration.ofMillis(20);
     private static final Duration PUBLISH_RETRY = Duration.ofMillis(100);
 
     /** How often a starting member checks whether the cluster has a version. */
@@ -73,20 +73,20 @@ public final class Joining {
      * Campaigns as soon as enough members are connected, instead of after an election timeout. A single voter does not
      * need this.
      */
-    public void hastenElection() {
+    public void advanceElection() {
         if (options.config().get(Setting.INITIAL_ELECTION_TICK_ADVANCE)) {
-            hastenElection(ticker.nanos() + HASTE.toNanos());
+            advanceElection(ticker.nanos() + ADVANCE_PERIOD.toNanos());
         }
     }
 
-    private void hastenElection(long deadlineNanos) {
+    private void advanceElection(long deadlineNanos) {
         if (leader.getAsLong() != 0 || stopped || 0 < ticker.nanos() - deadlineNanos) {
             return;
         }
         if (1 < membership.members().size() && peers.isQuorumReached()) {
             campaign.run();
         } else {
-            loop.schedule(HASTE_INTERVAL, () -> hastenElection(deadlineNanos));
+            loop.schedule(ADVANCE_INTERVAL, () -> advanceElection(deadlineNanos));
         }
     }
 

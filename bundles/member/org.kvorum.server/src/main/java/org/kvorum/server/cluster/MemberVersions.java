@@ -13,27 +13,14 @@ import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks all members for their version. Thread-safe. */
-public final class MemberVersions {
+/**
+ * Asks all members for their version. Thread-safe.
+ *
+ * @param own the version that counts for this member
+ */
+public record MemberVersions(long memberId, Membership membership, Supplier<PeerClient> client, ReleaseVersion own) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberVersions.class);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
-
-    private final long memberId;
-    private final Membership membership;
-    private final Supplier<PeerClient> client;
-    private final ReleaseVersion own;
-
-    /**
-     * Creates the query.
-     *
-     * @param own the version that counts for this member
-     */
-    public MemberVersions(long memberId, Membership membership, Supplier<PeerClient> client, ReleaseVersion own) {
-        this.memberId = memberId;
-        this.own = own;
-        this.membership = membership;
-        this.client = client;
-    }
 
     /**
      * Completes with the version of each member, in the order of the membership; empty for a member without a valid

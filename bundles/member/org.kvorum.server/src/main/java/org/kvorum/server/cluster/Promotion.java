@@ -41,7 +41,7 @@ public final class Promotion {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
     private static final Duration AUTOMATIC_INTERVAL = Duration.ofMillis(500);
 
-    private final Standing standing;
+    private final RaftView view;
     private final Reconfiguration reconfiguration;
     private final Membership membership;
     private final Supplier<PeerClient> client;
@@ -60,7 +60,7 @@ public final class Promotion {
      * @param committed the commit index
      * @param applied the applied index
      */
-    public record Standing(
+    public record RaftView(
             long memberId,
             LongSupplier leader,
             Supplier<CompletableFuture<RaftStatus>> status,
@@ -68,7 +68,7 @@ public final class Promotion {
             LongSupplier applied) {}
 
     public Promotion(
-            Standing standing,
+            RaftView view,
             Reconfiguration reconfiguration,
             Membership membership,
             Supplier<PeerClient> client,
@@ -76,7 +76,7 @@ public final class Promotion {
             Ticker ticker,
             Duration requestTimeout,
             Metrics metrics) {
-        this.standing = standing;
+        this.view = view;
         this.reconfiguration = reconfiguration;
         this.membership = membership;
         this.client = client;
@@ -132,8 +132,8 @@ public final class Promotion {
             if (over.getAsBoolean()) {
                 return;
             }
-            if (standing.leader.getAsLong() == standing.memberId && standing.committed.getAsLong() != 0) {
-                var unused = standing.status.get().thenAccept(this::promoteCaughtUp);
+            if (view.leader.getAsLong() == view.memberId && view.committed.getAsLong() != 0) {
+                var unused = view.status.get().thenAccept(this::promoteCaughtUp);
             }
             promoteAutomatically(over);
         });
@@ -163,11 +163,11 @@ public final class Promotion {
     }
 
     private CompletableFuture<MemberChange> promoteHere(long id) {
-        if (standing.leader.getAsLong() != standing.memberId) {
+        if (view.leader.getAsLong() != view.memberId) {
             return failed(ErrorCode.NOT_LEADER);
         }
         return caughtUp()
-                .thenCompose(applied -> standing.status.get())
+                .thenCompose(applied -> view.status.get())
                 .thenCompose(status -> {
                     var refusal = refusal(status, id);
                     return refusal == null ? reconfiguration.promote(id) : failed(refusal);
@@ -198,12 +198,12 @@ public final class Promotion {
     /** Completes when this member has applied all entries that are committed now. */
     private CompletableFuture<Void> caughtUp() {
         var done = new CompletableFuture<Void>();
-        awaitApplied(standing.committed.getAsLong(), ticker.nanos() + APPLIED_TIMEOUT.toNanos(), done);
+        awaitApplied(view.committed.getAsLong(), ticker.nanos() + APPLIED_TIMEOUT.toNanos(), done);
         return done;
     }
 
     private void awaitApplied(long index, long deadlineNanos, CompletableFuture<Void> done) {
-        if (index <= standing.applied.getAsLong()) {
+        if (index <= view.applied.getAsLong()) {
             done.complete(null);
         } else if (deadlineNanos - ticker.nanos() < 0) {
             done.completeExceptionally(new RequestException(ErrorCode.TIMEOUT_WAIT_APPLIED));
@@ -218,7 +218,7 @@ public final class Promotion {
     }
 
     private static <T> CompletableFuture<T> failed(ErrorCode error) {
-        return CompletableFuture.failedFuture(new RequestException(error));
+        return RequestException.failed(error);
     }
 
     /** A request to promote a learner, sent to the current leader until one answers. */
@@ -239,7 +239,7 @@ public final class Promotion {
                     answer.complete(change);
                 } else if (errorOf(failure) != ErrorCode.NOT_LEADER) {
                     answer.completeExceptionally(failure);
-                } else if (standing.leader.getAsLong() == standing.memberId) {
+                } else if (view.leader.getAsLong() == view.memberId) {
                     // This member is still the leader, but was removed from the cluster: wait for the next leader.
                     again(ErrorCode.TIMEOUT);
                 } else {
@@ -249,9 +249,9 @@ public final class Promotion {
         }
 
         private void askLeader() {
-            long leader = standing.leader.getAsLong();
+            long leader = view.leader.getAsLong();
             var urls = membership.member(leader).map(MemberInfo::peerUrls).orElse(List.of());
-            if (leader == standing.memberId) {
+            if (leader == view.memberId) {
                 begin();
             } else if (urls.isEmpty()) {
                 again(ErrorCode.NO_LEADER);

@@ -16,37 +16,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Refuses changes of the membership that could leave the cluster without a quorum ({@code --strict-reconfig-check}).
  * Counts the members that have started, and those that have been connected to this one for a while. Thread-safe.
+ *
+ * @param strict whether the guard is active; otherwise it allows all changes
+ * @param activeSinceNanos returns the time since when a member is connected, or empty
  */
-public final class QuorumGuard {
+public record QuorumGuard(
+        boolean strict,
+        long memberId,
+        Membership membership,
+        LongFunction<OptionalLong> activeSinceNanos,
+        Ticker ticker) {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumGuard.class);
 
     /** How long a member must have been connected to count. */
     static final Duration HEALTH_INTERVAL = Duration.ofSeconds(5);
-
-    private final boolean strict;
-    private final long memberId;
-    private final Membership membership;
-    private final LongFunction<OptionalLong> activeSinceNanos;
-    private final Ticker ticker;
-
-    /**
-     * Creates the guard.
-     *
-     * @param strict whether the guard is active; otherwise it allows all changes
-     * @param activeSinceNanos returns the time since when a member is connected, or empty
-     */
-    public QuorumGuard(
-            boolean strict,
-            long memberId,
-            Membership membership,
-            LongFunction<OptionalLong> activeSinceNanos,
-            Ticker ticker) {
-        this.strict = strict;
-        this.memberId = memberId;
-        this.membership = membership;
-        this.activeSinceNanos = activeSinceNanos;
-        this.ticker = ticker;
-    }
 
     /** Returns the reason if no member may be added now, or empty. */
     Optional<ErrorCode> againstAddition(boolean learner) {

@@ -29,53 +29,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Changes the membership: checks the guard, proposes the change, and completes when it is applied here. The consensus
  * accepts one change at a time; others are retried until their requests time out. Thread-safe.
+ *
+ * @param loop runs the retries
+ * @param clock the ids of new members are derived from the time
  */
-public final class Reconfiguration {
+public record Reconfiguration(
+        Membership membership,
+        MembershipFactory changes,
+        QuorumGuard guard,
+        Proposer proposer,
+        Proposals<ApplyResult> proposals,
+        RequestIds ids,
+        EventLoop loop,
+        InstantSource clock,
+        FailPoints failPoints) {
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
-
-    private final Membership membership;
-    private final MembershipFactory changes;
-    private final QuorumGuard guard;
-    private final Proposer proposer;
-    private final Proposals<ApplyResult> proposals;
-    private final RequestIds ids;
-    private final EventLoop loop;
-    private final InstantSource clock;
-    private final FailPoints failPoints;
 
     /** Proposes changes of the membership. */
     @FunctionalInterface
     public interface Proposer {
         /** Proposes the change and passes the outcome to the consumer. An accepted change may still be lost. */
         void propose(ConfChange change, Consumer<Outcome> outcome);
-    }
-
-    /**
-     * Creates the reconfiguration.
-     *
-     * @param loop runs the retries
-     * @param clock the ids of new members are derived from the time
-     */
-    public Reconfiguration(
-            Membership membership,
-            MembershipFactory changes,
-            QuorumGuard guard,
-            Proposer proposer,
-            Proposals<ApplyResult> proposals,
-            RequestIds ids,
-            EventLoop loop,
-            InstantSource clock,
-            FailPoints failPoints) {
-        this.failPoints = failPoints;
-        this.membership = membership;
-        this.changes = changes;
-        this.guard = guard;
-        this.proposer = proposer;
-        this.proposals = proposals;
-        this.ids = ids;
-        this.loop = loop;
-        this.clock = clock;
     }
 
     /** Adds a member. */
@@ -104,8 +79,7 @@ public final class Reconfiguration {
     }
 
     private CompletableFuture<MemberChange> unless(Optional<ErrorCode> refusal, Supplier<ConfChange> change) {
-        return refusal.<CompletableFuture<MemberChange>>map(
-                        error -> CompletableFuture.failedFuture(new RequestException(error)))
+        return refusal.<CompletableFuture<MemberChange>>map(error -> RequestException.failed(error))
                 .orElseGet(() -> configure(change.get()));
     }
 

@@ -21,16 +21,16 @@ final class HubRelay implements WatchHubFactory {
     private @Nullable WatchHubFactory factory;
 
     /** Switches all hubs to another factory, or to none if it is {@code null}. */
-    synchronized void aim(@Nullable WatchHubFactory next) {
+    synchronized void setTarget(@Nullable WatchHubFactory next) {
         factory = next;
-        hubs.forEach(hub -> hub.aim(next));
+        hubs.forEach(hub -> hub.setTarget(next));
         hubs.forEach(RelayedHub::awaitQuiet);
     }
 
     /** Stops using the factory, if it is the current one. */
     synchronized void drop(WatchHubFactory gone) {
         if (factory == gone) {
-            aim(null);
+            setTarget(null);
         }
     }
 
@@ -49,7 +49,7 @@ final class HubRelay implements WatchHubFactory {
         var hub = new RelayedHub(
                 of -> of.measuredBy(metrics, environment).open(store, options, environment, loop), loop, hubs::remove);
         hubs.add(hub);
-        hub.aim(factory);
+        hub.setTarget(factory);
         return hub;
     }
 }

@@ -97,7 +97,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         this.disk = parts.part(Environment.class).disk();
         this.watchdog = parts.part(Environment.class).newEventLoop("kvorum-start", this::broken);
         this.engines = new ServiceTracker<>(context, StorageEngine.class, this);
-        this.registries = new MemberService<>(context, Metrics.class, name(), metrics::aim);
+        this.registries = new MemberService<>(context, Metrics.class, name(), metrics::setTarget);
         this.tracers = new MemberService<>(context, Tracer.class, name(), now -> tracer = now);
     }
 
@@ -275,7 +275,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             return;
         }
         var event = LOG.atError().addMarker(FATAL).setCause(cause);
-        var hint = Exhaustion.hint(cause);
+        var hint = OutOfMemoryHints.hint(cause);
         if (hint != null) {
             event = event.addKeyValue("hint", hint);
         }

@@ -98,7 +98,7 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     /** Bound before {@link #begin}, so that members start with watches if they are available. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC, unbind = "dropWatches")
     void bindWatches(WatchHubFactory watches) {
-        this.watches.aim(watches);
+        this.watches.setTarget(watches);
     }
 
     void dropWatches(WatchHubFactory watches) {

@@ -19,10 +19,10 @@ final class MetricsRelay implements Metrics {
     private volatile Metrics target = Metrics.none();
 
     /** Sets the target registry; {@code null} for none. */
-    synchronized void aim(@Nullable Metrics next) {
+    synchronized void setTarget(@Nullable Metrics next) {
         var registry = next == null ? Metrics.none() : next;
         target = registry;
-        families.values().forEach(family -> family.aim(registry));
+        families.values().forEach(family -> family.setTarget(registry));
     }
 
     @Override
@@ -56,7 +56,7 @@ final class MetricsRelay implements Metrics {
 
     /** A metric that can be registered again at a new target. */
     private interface Family {
-        void aim(Metrics registry);
+        void setTarget(Metrics registry);
     }
 
     private record Bounds(double start, double factor, int count) {}
@@ -77,7 +77,7 @@ final class MetricsRelay implements Metrics {
         }
 
         @Override
-        public void aim(Metrics registry) {
+        public void setTarget(Metrics registry) {
             readings.forEach((labels, value) -> registry.gauge(name, help, labels, value));
         }
     }
@@ -97,7 +97,7 @@ final class MetricsRelay implements Metrics {
         }
 
         @Override
-        public void aim(Metrics registry) {
+        public void setTarget(Metrics registry) {
             target = registry.counter(name, help, labelNames);
             series.forEach((labels, count) -> count.target = with(target, labels));
         }
@@ -149,7 +149,7 @@ final class MetricsRelay implements Metrics {
         }
 
         @Override
-        public void aim(Metrics registry) {
+        public void setTarget(Metrics registry) {
             target = registry.gauge(name, help, labelNames);
         }
 
@@ -185,7 +185,7 @@ final class MetricsRelay implements Metrics {
         }
 
         @Override
-        public void aim(Metrics registry) {
+        public void setTarget(Metrics registry) {
             target = of(registry);
             series.forEach((labels, buckets) -> buckets.target = with(target, labels));
         }

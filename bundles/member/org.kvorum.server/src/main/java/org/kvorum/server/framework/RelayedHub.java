@@ -52,7 +52,7 @@ final class RelayedHub implements WatchHub {
     }
 
     /** Closes the current hub, ends all streams, and opens a hub of the factory, if there is one. */
-    synchronized void aim(@Nullable WatchHubFactory factory) {
+    synchronized void setTarget(@Nullable WatchHubFactory factory) {
         if (ended) {
             // The relay was closed just now: a hub that is opened here would never be closed.
             return;

@@ -17,7 +17,7 @@ final class Campaigns {
     private boolean leaving;
 
     /** Whether this member cannot do the work of a leader at the moment. */
-    private boolean unfit;
+    private boolean ineligible;
 
     /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
     Campaigns(long memberId, Raft raft, EventLoop loop, Duration tickInterval, Runnable campaign) {
@@ -44,9 +44,9 @@ final class Campaigns {
         raft.declineLeadership(true);
     }
 
-    void setUnfit(boolean isUnfit) {
-        unfit = isUnfit;
-        raft.declineLeadership(unfit || leaving);
+    void setIneligible(boolean isIneligible) {
+        ineligible = isIneligible;
+        raft.declineLeadership(ineligible || leaving);
     }
 
     /** Forgets the member if it is the leader, and then campaigns in turn. */
@@ -71,7 +71,7 @@ final class Campaigns {
         int turn = voters.indexOf(memberId);
         if (0 <= turn) {
             loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!leaving && !unfit && raft.softState().leader() == 0) {
+                if (!leaving && !ineligible && raft.softState().leader() == 0) {
                     campaign.run();
                 }
             });

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
@@ -38,9 +37,6 @@ import org.kvorum.raft.SoftState;
  * <p>All fields that are not volatile belong to the loop.
  */
 public final class ConsensusLoop {
-    /** The most bytes of entries that {@link #entries} returns. */
-    private static final long SHOWN_BYTES_MAX = 8L << 20;
-
     private final EventLoop loop;
     private final Raft raft;
     private final MemoryLog log;
@@ -52,29 +48,13 @@ public final class ConsensusLoop {
     private final PendingWrites writes;
     private final Campaigns campaigns;
     private final LogRetention retention;
+    private final AppliedIndex applied;
 
     /** Set once, before the first input. */
     @SuppressWarnings("NullAway.Init")
     private ConsensusOutput output;
 
     private volatile ConsensusView view;
-
-    /**
-     * The last index that the applier has reported. Raft learns it before the next input, or at once if it
-     * {@link #awaitsApplied}.
-     */
-    private volatile long appliedIndex;
-
-    private volatile boolean awaitsApplied = true;
-
-    /** The last applied index that Raft knows. */
-    private long notedIndex;
-
-    /**
-     * The number of applied changes of the membership that Raft does not know yet. It must learn them before their
-     * index.
-     */
-    private final AtomicInteger unknownConfChanges = new AtomicInteger();
 
     private boolean stopped;
 
@@ -88,6 +68,10 @@ public final class ConsensusLoop {
         this.writes = new PendingWrites(raft);
         this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
         this.retention = new LogRetention(raft, log);
+        this.applied = new AppliedIndex(raft, index -> {
+            campaigns.campaignIfAlone();
+            retention.dropIfAlone(index);
+        });
         this.tickInterval = tickInterval;
         this.view = new ConsensusView(0, 0, RaftRole.FOLLOWER, 0, false);
     }
@@ -109,8 +93,8 @@ public final class ConsensusLoop {
     }
 
     /** Declines the leadership while this member cannot do the work of a leader. Any thread. */
-    public void setUnfit(boolean isUnfit) {
-        execute(() -> campaigns.setUnfit(isUnfit));
+    public void setIneligible(boolean isIneligible) {
+        execute(() -> campaigns.setIneligible(isIneligible));
     }
 
     /** Stops the ticks and the campaigns. Any thread. */
@@ -136,7 +120,7 @@ public final class ConsensusLoop {
 
     /** Gives Raft an input, after the applied index, and passes on its output. */
     private void handle(Runnable input) {
-        noteApplied();
+        applied.deliver();
         input.run();
         process();
     }
@@ -176,11 +160,7 @@ public final class ConsensusLoop {
      */
     public CompletableFuture<List<Entry>> entries(long fromIndex, int countMax) {
         var entries = new CompletableFuture<List<Entry>>();
-        loop.execute(() -> {
-            long from = Math.max(fromIndex, log.firstIndex());
-            long end = Math.min(log.lastIndex(), from + countMax - 1) + 1;
-            entries.complete(from < end ? log.entries(from, end, SHOWN_BYTES_MAX) : List.of());
-        });
+        loop.execute(() -> entries.complete(retention.entries(fromIndex, countMax)));
         return entries;
     }
 
@@ -271,33 +251,9 @@ public final class ConsensusLoop {
 
     /** Acknowledges that entries up to the index were applied. */
     public void applied(long index) {
-        appliedIndex = index;
-        // The loop sets the flag before it reads the index: either it sees this index, or this thread sees the flag. Do
-        // not reorder.
-        if (awaitsApplied) {
+        if (applied.report(index)) {
             execute(() -> {});
         }
-    }
-
-    /**
-     * Reports the applied index to Raft, unless a change of the membership must come first; returns whether it is a new
-     * one.
-     */
-    private boolean noteApplied() {
-        // Read the index first: a change of the membership is counted before its index is set.
-        long index = appliedIndex;
-        return unknownConfChanges.get() == 0 && noteApplied(index);
-    }
-
-    private boolean noteApplied(long index) {
-        if (index <= notedIndex) {
-            return false;
-        }
-        notedIndex = index;
-        raft.applied(index);
-        campaigns.campaignIfAlone();
-        retention.dropIfAlone(index);
-        return true;
     }
 
     /**
@@ -305,16 +261,7 @@ public final class ConsensusLoop {
      * the consumer.
      */
     public void confChangeApplied(Optional<ConfChange> change, Consumer<ConfState> done) {
-        long before = appliedIndex;
-        unknownConfChanges.incrementAndGet();
-        execute(() -> {
-            // The change may follow a snapshot. Raft must know that first, or it would change the membership from
-            // before it.
-            noteApplied(before);
-            done.accept(change.map(raft::applyConfChange)
-                    .orElseGet(() -> raft.status().confState()));
-            unknownConfChanges.decrementAndGet();
-        });
+        execute(applied.reportConfChange(change, done));
     }
 
     /** Records a snapshot in the log in memory, and removes the entries up to the compact index; any thread. */
@@ -348,8 +295,7 @@ public final class ConsensusLoop {
         do {
             passReadies();
             publish();
-            awaitsApplied = raft.awaitsApplied();
-        } while (awaitsApplied && noteApplied());
+        } while (applied.deliverIfAwaited());
     }
 
     private void passReadies() {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.log;
 
+import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.PeerStatus;
 import org.kvorum.raft.Raft;
@@ -13,8 +15,18 @@ record LogRetention(Raft raft, MemoryLog log) {
     /** The most bytes of entries that are kept for slow followers, in addition to the usual ones. */
     private static final long SPARED_BYTES_MAX = 64 << 20;
 
+    /** The most bytes of entries that {@link #entries} returns. */
+    private static final long SHOWN_BYTES_MAX = 8L << 20;
+
     /** The most applied entries that the only member of a cluster keeps in memory. */
     private static final int LONE_ENTRIES_MAX = 1000;
+
+    /** Returns the entries that are still there, from an index on. */
+    List<Entry> entries(long fromIndex, int countMax) {
+        long from = Math.max(fromIndex, log.firstIndex());
+        long end = Math.min(log.lastIndex(), from + countMax - 1) + 1;
+        return from < end ? log.entries(from, end, SHOWN_BYTES_MAX) : List.of();
+    }
 
     /**
      * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest

@@ -11,16 +11,16 @@ import org.kvorum.api.member.Request;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.Touch;
 import org.kvorum.server.auth.Permissions;
-import org.kvorum.server.lease.LeaseKeeping;
+import org.kvorum.server.lease.LeaderLeases;
 
 /** The requests for leases. */
-public record LeaseRequests(Dispatcher dispatcher, LeaseKeeping keeping, Lessor lessor, Permissions permissions)
+public record LeaseRequests(Dispatcher dispatcher, LeaderLeases leaderLeases, Lessor lessor, Permissions permissions)
         implements MemberLeases {
     @Override
     public CompletableFuture<Long> renewLease(long id, Caller caller) {
         var request =
                 new Request(Method.LEASE_KEEP_ALIVE, Touch.ofLease(Touch.Kind.KEEP, id), () -> RequestText.lease(id));
-        return dispatcher.admit(request, caller, () -> dispatcher.unlessStopped(() -> keeping.renew(id)));
+        return dispatcher.admit(request, caller, () -> dispatcher.unlessStopped(() -> leaderLeases.renew(id)));
     }
 
     @Override
@@ -40,7 +40,7 @@ public record LeaseRequests(Dispatcher dispatcher, LeaseKeeping keeping, Lessor 
 
     /** Checks the permissions again: the leader may know keys that the admission has not seen. */
     private CompletableFuture<Lessor.LeaseInfo> lookUp(long id, boolean keys, Caller caller) {
-        return keeping.timeToLive(id, keys).thenApply(lease -> {
+        return leaderLeases.timeToLive(id, keys).thenApply(lease -> {
             Reads.require(permissions.checkReads(lease.keys(), caller));
             return lease;
         });

@@ -14,7 +14,7 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.Downgrades;
-import org.kvorum.server.log.Handover;
+import org.kvorum.server.log.LeaderTransfer;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.DatabaseImages;
 import org.kvorum.server.state.Defragmentation;
@@ -29,7 +29,7 @@ public record MaintenanceRequests(
         Defragmentation defragmentation,
         DatabaseImages databaseImages,
         EngineSwitch engineSwitch,
-        Handover handover,
+        LeaderTransfer leaderTransfer,
         Downgrades downgrades,
         ClusterVersions clusterVersions)
         implements MemberMaintenance {
@@ -71,7 +71,7 @@ public record MaintenanceRequests(
     @Override
     public CompletableFuture<Void> moveLeader(long transferee, Caller caller) {
         return dispatcher.admit(
-                Method.MOVE_LEADER, RequestText.member(transferee), caller, () -> handover.to(transferee));
+                Method.MOVE_LEADER, RequestText.member(transferee), caller, () -> leaderTransfer.to(transferee));
     }
 
     @Override
@@ -80,7 +80,7 @@ public record MaintenanceRequests(
         return dispatcher.change(Method.DOWNGRADE, text, caller, () -> downgrades
                 .run(action, version)
                 .thenApply(clusterVersion -> {
-                    clusterVersions.hasten();
+                    clusterVersions.checkSoon();
                     return clusterVersion;
                 }));
     }

@@ -50,7 +50,7 @@ public final class Watchdog {
     private long rounds;
     private long lastApplied;
     private long roundsWithoutApplying;
-    private boolean unfit;
+    private boolean ineligible;
 
     /** A task that proves that something works. */
     @FunctionalInterface
@@ -64,10 +64,13 @@ public final class Watchdog {
      * @param commitIndex returns the commit index
      * @param appliedIndex returns the applied index
      * @param differs returns whether the cluster has found that this member has other data
-     * @param unfit called when the member becomes unable to do the work of a leader, or able again
+     * @param ineligible called when the member becomes unable to do the work of a leader, or able again
      */
-    public record Duties(
-            LongSupplier commitIndex, LongSupplier appliedIndex, BooleanSupplier differs, Consumer<Boolean> unfit) {}
+    public record Consensus(
+            LongSupplier commitIndex,
+            LongSupplier appliedIndex,
+            BooleanSupplier differs,
+            Consumer<Boolean> ineligible) {}
 
     /** Creates a watchdog for which a short task is stalled after {@code patience}. */
     public Watchdog(EventLoop loop, Duration patience) {
@@ -116,8 +119,8 @@ public final class Watchdog {
         watched.put(what, new Watched(what, writer, probe, DISK_ROUNDS, patience));
     }
 
-    public void start(Duties duties) {
-        loop.schedule(ROUND, () -> round(duties));
+    public void start(Consensus consensus) {
+        loop.schedule(ROUND, () -> round(consensus));
     }
 
     /** Ends the rounds, before the loops are closed. Blocks. */
@@ -145,11 +148,11 @@ public final class Watchdog {
         return Optional.ofNullable(damaged == null ? stall : damaged);
     }
 
-    private void round(Duties duties) {
+    private void round(Consensus consensus) {
         if (stopped) {
             return;
         }
-        loop.schedule(ROUND, () -> round(duties));
+        loop.schedule(ROUND, () -> round(consensus));
         rounds++;
         MemberFault found = null;
         for (var each : watched.values()) {
@@ -160,12 +163,12 @@ public final class Watchdog {
         var before = stall;
         stall = found;
         // A member that installs a large snapshot is healthy, but cannot lead.
-        boolean nowUnfit = hasStoppedApplying(duties)
+        boolean nowIneligible = hasStoppedApplying(consensus)
                 || fault().isPresent()
-                || duties.differs().getAsBoolean();
-        if (unfit != nowUnfit) {
-            unfit = nowUnfit;
-            duties.unfit().accept(unfit);
+                || consensus.differs().getAsBoolean();
+        if (ineligible != nowIneligible) {
+            ineligible = nowIneligible;
+            consensus.ineligible().accept(ineligible);
         }
         // Log last, because the log may be on the disk that hangs.
         if (before == null && found != null) {
@@ -177,9 +180,10 @@ public final class Watchdog {
         }
     }
 
-    private boolean hasStoppedApplying(Duties duties) {
-        long applied = duties.appliedIndex().getAsLong();
-        boolean waits = applied == lastApplied && applied < duties.commitIndex().getAsLong();
+    private boolean hasStoppedApplying(Consensus consensus) {
+        long applied = consensus.appliedIndex().getAsLong();
+        boolean waits =
+                applied == lastApplied && applied < consensus.commitIndex().getAsLong();
         lastApplied = applied;
         roundsWithoutApplying = waits ? roundsWithoutApplying + 1 : 0;
         return patience.dividedBy(ROUND) <= roundsWithoutApplying;

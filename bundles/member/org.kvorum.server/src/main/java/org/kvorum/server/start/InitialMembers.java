@@ -13,9 +13,7 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Founding;
 import org.kvorum.server.settings.ServerSettings;
 
-/**
- * Finds out which cluster a member without a log belongs to, from the {@code --initial-…} flags and the other members.
- */
+/** Finds the cluster of a member without a log, from the flags and from the other members. */
 final class InitialMembers {
     private final Parts parts;
     private final ServerSettings options;

@@ -20,8 +20,13 @@ import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the running members of a cluster about it, for a member that has no data yet. Its methods block. */
-final class RemoteCluster {
+/**
+ * Asks the running members of a cluster about it, for a member that has no data yet. Its methods block.
+ *
+ * @param configured the members from {@code --initial-cluster}
+ * @param own this member among them
+ */
+record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo own) {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
 
     /** A founder waits only briefly, because the others may not be there yet. */
@@ -29,20 +34,6 @@ final class RemoteCluster {
 
     /** A member that joins cannot start without an answer. */
     static final Duration JOINER_PATIENCE = Duration.ofSeconds(5);
-
-    private final PeerClient client;
-    private final InitialCluster configured;
-    private final MemberInfo own;
-
-    /**
-     * @param configured the members from {@code --initial-cluster}
-     * @param own this member among them
-     */
-    RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo own) {
-        this.client = client;
-        this.configured = configured;
-        this.own = own;
-    }
 
     /** Returns the peer URLs of the other members. */
     List<String> urls() {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * CRC-32C of the log index and all blocks so far with their lengths, so zeros are no end, and a block is only valid in
  * its place.
  */
-public final class BackendImage {
+public record BackendImage(Disk disk, Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(BackendImage.class);
     private static final String SUFFIX = ".image";
     private static final int BLOCK_BYTES = 1 << 20;
@@ -44,14 +44,6 @@ public final class BackendImage {
     private static final int SYNC_BYTES = 8 << 20;
 
     private static final int RECORD = 1;
-
-    private final Disk disk;
-    private final Path directory;
-
-    BackendImage(Disk disk, Path directory) {
-        this.disk = disk;
-        this.directory = directory;
-    }
 
     /** Writes the image for the log index. After a crash, the image is either complete or does not exist. */
     void save(long index, StoreView view) throws IOException {

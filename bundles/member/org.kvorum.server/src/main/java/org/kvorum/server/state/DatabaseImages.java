@@ -13,18 +13,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 
 /** Creates images of the whole database, for backups and for members that are far behind. */
-public final class DatabaseImages {
-    private final StateLoops loops;
-    private final Backend backend;
-    private final Membership membership;
-    private final SnapshotFormat format;
-
-    public DatabaseImages(StateLoops loops, Backend backend, Membership membership, SnapshotFormat format) {
-        this.loops = loops;
-        this.backend = backend;
-        this.membership = membership;
-        this.format = format;
-    }
+public record DatabaseImages(StateLoops loops, Backend backend, Membership membership, SnapshotFormat format) {
 
     /**
      * The database after a log entry.

@@ -11,18 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Defragments a backend and logs how much space that has freed. Thread-safe. */
-public final class Defragmentation {
+public record Defragmentation(Backend backend, Path folder, Ticker ticker) {
     private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
-
-    private final Backend backend;
-    private final Path folder;
-    private final Ticker ticker;
-
-    public Defragmentation(Backend backend, Path folder, Ticker ticker) {
-        this.backend = backend;
-        this.folder = folder;
-        this.ticker = ticker;
-    }
 
     public CompletableFuture<Void> run() {
         long begun = ticker.nanos();

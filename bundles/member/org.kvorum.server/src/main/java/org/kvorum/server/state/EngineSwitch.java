@@ -60,7 +60,7 @@ public final class EngineSwitch {
     /** Completes when the stores that snapshots have replaced are closed. */
     private CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
 
-    private final Object handover = new Object();
+    private final Object leaderTransfer = new Object();
     /** A new store that was not passed to the apply loop yet; guarded by {@code handover}. */
     private @Nullable Made made;
 
@@ -165,7 +165,7 @@ public final class EngineSwitch {
      */
     public void close() {
         Made lost;
-        synchronized (handover) {
+        synchronized (leaderTransfer) {
             closed = true;
             lost = made;
             made = null;
@@ -240,7 +240,7 @@ public final class EngineSwitch {
      * Closes the store if the apply loop has ended: it drops its tasks, so only this task or {@link #close} can do it.
      */
     private void handOver(Run begun, EngineStores target, Store store) {
-        synchronized (handover) {
+        synchronized (leaderTransfer) {
             if (!closed) {
                 made = new Made(target, store);
                 loops.apply().execute(() -> copy(begun, target, store));
@@ -256,7 +256,7 @@ public final class EngineSwitch {
     }
 
     private void copy(Run begun, EngineStores target, Store store) {
-        synchronized (handover) {
+        synchronized (leaderTransfer) {
             made = null;
         }
         making = false;
@@ -280,14 +280,14 @@ public final class EngineSwitch {
 
     private void cutOver(Run begun, EngineStores target, Backend.Migration migration) {
         var old = files.stores();
-        var over = migration.cutOver(() -> {
+        var switched = migration.cutOver(() -> {
             record.write(begun.engine.name());
             files.use(target);
         });
-        then(over, begun, target, () -> over(begun, old, migration));
+        then(switched, begun, target, () -> switched(begun, old, migration));
     }
 
-    private void over(Run begun, EngineStores old, Backend.Migration migration) {
+    private void switched(Run begun, EngineStores old, Backend.Migration migration) {
         run = null;
         files.setNext(null);
         leaving = begun;
@@ -342,7 +342,7 @@ public final class EngineSwitch {
             migration.abort("the switch has failed");
         }
         end(begun, error == null ? "" : String.valueOf(error.getMessage()), error);
-        tidyUp(target);
+        cleanUp(target);
     }
 
     private void abort(String reason) {
@@ -356,7 +356,7 @@ public final class EngineSwitch {
             end(running, reason, null);
         } else if (migration.abort(reason)) {
             end(running, reason, null);
-            tidyUp(files.storesOf(running.engine));
+            cleanUp(files.storesOf(running.engine));
         }
     }
 
@@ -375,7 +375,7 @@ public final class EngineSwitch {
                 cause == null ? new StorageException(reason) : cause));
     }
 
-    private void tidyUp(EngineStores target) {
+    private void cleanUp(EngineStores target) {
         loops.blocking().execute(() -> {
             delete(target);
             deleteSuperfluousImages();

@@ -19,8 +19,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The database files that leaders have sent. Each file name contains the log index of the state in it. Also fills
  * stores from them. All methods block.
+ *
+ * @param engineStores returns the stores of the engine in use
  */
-public final class ReceivedDatabases {
+public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format, Supplier<EngineStores> engineStores) {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDatabases.class);
 
     private static final String SUFFIX = ".snap.db";
@@ -30,23 +32,6 @@ public final class ReceivedDatabases {
 
     /** Other buckets, such as the counters of a backend, describe the sender's file. */
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
-
-    private final Disk disk;
-    private final Path directory;
-    private final SnapshotFormat format;
-    private final Supplier<EngineStores> engineStores;
-
-    /**
-     * Creates an object for the files in the directory.
-     *
-     * @param engineStores returns the stores of the engine in use
-     */
-    ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format, Supplier<EngineStores> engineStores) {
-        this.disk = disk;
-        this.directory = directory;
-        this.format = format;
-        this.engineStores = engineStores;
-    }
 
     boolean exists(long index) throws IOException {
         return disk.exists(path(index));

@@ -122,7 +122,7 @@ public final class SnapshotInstaller {
             var closed = state.backend().replaceBy(successor);
             state.lessor().restore();
             var unused = closed.thenRun(() -> {
-                loops.blocking().execute(() -> tidyUp(snapshot));
+                loops.blocking().execute(() -> cleanUp(snapshot));
                 gone.complete(null);
             });
         });
@@ -144,7 +144,7 @@ public final class SnapshotInstaller {
      * Deletes the old files. An in-memory engine keeps the received database, because a restart needs it until the next
      * image is written.
      */
-    private void tidyUp(Snapshot snapshot) {
+    private void cleanUp(Snapshot snapshot) {
         try {
             files.stores().deleteAllBut(snapshot.index());
             if (state.backend().durable()) {

@@ -63,7 +63,7 @@ final class LogEntranceTest {
     void acceptsOnlyReadableProposalsOfPeers(String what, String hex, boolean readable) {
         var entry = Entry.normal(0, 0, Bytes.wrap(HexFormat.of().parseHex(hex)));
 
-        assertThat(PeerTraffic.isReadable(entry, 2)).as(what).isEqualTo(readable);
+        assertThat(RaftPeerHandler.isReadable(entry, 2)).as(what).isEqualTo(readable);
     }
 
     private static TxnRequest txn(RequestOp op) {

@@ -103,7 +103,7 @@ final class PromotionTest {
                 () -> Instant.EPOCH,
                 FailPoints.NONE);
         return new Promotion(
-                new Promotion.Standing(ID, () -> ID, this::status, () -> 0, () -> 0),
+                new Promotion.RaftView(ID, () -> ID, this::status, () -> 0, () -> 0),
                 reconfiguration,
                 membership,
                 () -> Stub.of(PeerClient.class, Map.of()),

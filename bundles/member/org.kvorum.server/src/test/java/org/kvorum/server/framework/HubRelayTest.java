@@ -81,7 +81,7 @@ final class HubRelayTest {
 
     @Test
     void streamsEndWithTheirHubAndNewOnesUseTheNext() throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var first = new Sink();
         var stream = hub.open(first);
         stream.create(WatchCreate.of(KeyRange.single(KEY), 2, Caller.process()));
@@ -92,7 +92,7 @@ final class HubRelayTest {
 
         assertThat(first.told.take()).isEqualTo("ended");
         put();
-        relay.aim(new LoopWatchHubFactory());
+        relay.setTarget(new LoopWatchHubFactory());
         var second = new Sink();
         hub.open(second).create(WatchCreate.of(KeyRange.single(KEY), 3, Caller.process()));
         put();
@@ -111,7 +111,7 @@ final class HubRelayTest {
             asked.add(method.getName());
             return null;
         });
-        relay.aim(fake);
+        relay.setTarget(fake);
         var sink = new Sink();
         var stream = hub.open(sink);
         stream.ready();
@@ -136,7 +136,7 @@ final class HubRelayTest {
             asked.complete(null);
             return over.join();
         });
-        relay.aim(fake);
+        relay.setTarget(fake);
         var stream = hub.open(new Sink());
         var asking = new Thread(stream::ready);
         asking.start();
@@ -148,7 +148,7 @@ final class HubRelayTest {
 
     @Test
     void aHubIsReplacedOnlyAfterItsTasksOnTheLoopHaveRun() throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var over = new CompletableFuture<Void>();
         loop.execute(over::join);
 
@@ -157,7 +157,7 @@ final class HubRelayTest {
 
     @Test
     void aFailingReceiverEndsOnlyItsOwnStream() throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var broken = new Sink() {
             @Override
             public void send(WatchMessage message) {
@@ -183,7 +183,7 @@ final class HubRelayTest {
     @ParameterizedTest
     @ValueSource(strings = {"isReady", "send", "flush", "ended"})
     void anyMethodOfAReceiverMayFail(String method) throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var broken = (WatchSink) Proxy.newProxyInstance(
                 WatchSink.class.getClassLoader(), new Class<?>[] {WatchSink.class}, (sink, called, arguments) -> {
                     if (called.getName().equals(method)) {
@@ -210,7 +210,7 @@ final class HubRelayTest {
         });
         hub.whenOpen(() -> open.add("waited"));
 
-        relay.aim(factory);
+        relay.setTarget(factory);
 
         assertThat(open.take()).isEqualTo("waited");
     }
@@ -253,7 +253,7 @@ final class HubRelayTest {
         behind.join();
         assertThat(open).isEmpty();
 
-        relay.aim(factory);
+        relay.setTarget(factory);
 
         assertThat(open.take()).isEqualTo("waited");
         hub.whenOpen(() -> open.add("at once"));
@@ -262,7 +262,7 @@ final class HubRelayTest {
 
     @Test
     void droppingAnUnusedFactoryHasNoEffect() throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var sink = new Sink();
         hub.open(sink).create(WatchCreate.of(KeyRange.single(KEY), 0, Caller.process()));
         assertThat(sink.revisions(0)).isEmpty();
@@ -284,17 +284,17 @@ final class HubRelayTest {
                 },
                 loop,
                 closed -> {});
-        relayed.aim(factory);
+        relayed.setTarget(factory);
         relayed.close();
 
-        relayed.aim(new LoopWatchHubFactory());
+        relayed.setTarget(new LoopWatchHubFactory());
 
         assertThat(opened).hasSize(1);
     }
 
     @Test
     void noRevisionIsLostDuringAReplacement() throws Exception {
-        relay.aim(factory);
+        relay.setTarget(factory);
         var seen = new ArrayList<Long>();
         for (int round = 0; round < 50; round++) {
             var sink = new Sink();
@@ -304,7 +304,7 @@ final class HubRelayTest {
             writer.start();
             seen.addAll(sink.revisions(wanted));
             writer.join();
-            relay.aim(new LoopWatchHubFactory());
+            relay.setTarget(new LoopWatchHubFactory());
         }
 
         assertThat(seen).hasSize(50).isSorted().doesNotHaveDuplicates();

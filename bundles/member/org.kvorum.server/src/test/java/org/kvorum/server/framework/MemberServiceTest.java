@@ -20,7 +20,7 @@ final class MemberServiceTest {
     private final FakeFramework framework = new FakeFramework();
     private final MetricsRelay relay = new MetricsRelay();
     private final MemberService<Metrics> tracker =
-            new MemberService<>(framework.context(), Metrics.class, "m", relay::aim);
+            new MemberService<>(framework.context(), Metrics.class, "m", relay::setTarget);
     private final CounterSeries counter =
             relay.counter("events", "What happened.").with();
     private final SeriesRegistry first = new SeriesRegistry(new SystemEnvironment());

@@ -19,7 +19,7 @@ final class MetricsRelayTest {
         relay.gauge("r", "Help.", List.of("id", "7"), () -> 5);
         var seconds = relay.histogram("h", "Help.", 1, 2, 2).with();
         var first = new SeriesRegistry(new SystemEnvironment());
-        relay.aim(first);
+        relay.setTarget(first);
         series.increment();
         series.add(2);
         level.set(3);
@@ -28,7 +28,7 @@ final class MetricsRelayTest {
         assertThat(page(first)).contains("c_total{op=\"put\"} 3", "g 3", "r{id=\"7\"} 5", "h_bucket{le=\"2\"} 1");
 
         var second = new SeriesRegistry(new SystemEnvironment());
-        relay.aim(second);
+        relay.setTarget(second);
         series.increment();
         seconds.observe(0.5);
 
@@ -42,7 +42,7 @@ final class MetricsRelayTest {
         relay.remove("r");
         var registry = new SeriesRegistry(new SystemEnvironment());
 
-        relay.aim(registry);
+        relay.setTarget(registry);
 
         assertThat(page(registry)).doesNotContain("r 5");
     }
@@ -50,13 +50,13 @@ final class MetricsRelayTest {
     @Test
     void withoutARegistryMetricsAreIgnored() {
         var series = relay.counter("c_total", "Help.").with();
-        relay.aim(new SeriesRegistry(new SystemEnvironment()));
-        relay.aim(Metrics.none());
+        relay.setTarget(new SeriesRegistry(new SystemEnvironment()));
+        relay.setTarget(Metrics.none());
 
         series.increment();
 
         var next = new SeriesRegistry(new SystemEnvironment());
-        relay.aim(next);
+        relay.setTarget(next);
         assertThat(page(next)).contains("c_total 0");
     }
 

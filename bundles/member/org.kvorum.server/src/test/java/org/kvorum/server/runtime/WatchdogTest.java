@@ -18,7 +18,7 @@ final class WatchdogTest {
     private final Simulation simulation = new Simulation(1);
     private final Environment environment = simulation.newEnvironment("member");
     private final Watchdog watchdog = new Watchdog(loop(), Duration.ofSeconds(5));
-    private final List<Boolean> unfit = new ArrayList<>();
+    private final List<Boolean> ineligible = new ArrayList<>();
     private long commit;
     private long applied;
     private boolean diskFails;
@@ -26,7 +26,7 @@ final class WatchdogTest {
 
     @BeforeEach
     void start() {
-        watchdog.start(new Watchdog.Duties(() -> commit, () -> applied, () -> differs, unfit::add));
+        watchdog.start(new Watchdog.Consensus(() -> commit, () -> applied, () -> differs, ineligible::add));
     }
 
     @Test
@@ -50,7 +50,7 @@ final class WatchdogTest {
 
         run(700);
         assertThat(watchdog.fault()).isEmpty();
-        assertThat(unfit).isEmpty();
+        assertThat(ineligible).isEmpty();
     }
 
     @Test
@@ -69,7 +69,7 @@ final class WatchdogTest {
         diskFails = false;
         run(3);
         assertThat(watchdog.fault()).isEmpty();
-        assertThat(unfit).containsExactly(true, false);
+        assertThat(ineligible).containsExactly(true, false);
     }
 
     @Test
@@ -79,10 +79,10 @@ final class WatchdogTest {
             applied++;
             run(3);
         }
-        assertThat(unfit).isEmpty();
+        assertThat(ineligible).isEmpty();
 
         run(3);
-        assertThat(unfit).containsExactly(true);
+        assertThat(ineligible).containsExactly(true);
         assertThat(watchdog.fault()).isEmpty();
     }
 
@@ -90,7 +90,7 @@ final class WatchdogTest {
     void aMemberWhoseDataDiffersMustNotLead() {
         differs = true;
         run(1);
-        assertThat(unfit).containsExactly(true);
+        assertThat(ineligible).containsExactly(true);
     }
 
     @Test
@@ -98,7 +98,7 @@ final class WatchdogTest {
         watchdog.damaged(new IllegalStateException("page 7 is damaged"));
         run(60);
         assertThat(watchdog.fault()).contains(new MemberFault(true, "page 7 is damaged"));
-        assertThat(unfit).containsExactly(true);
+        assertThat(ineligible).containsExactly(true);
     }
 
     private EventLoop loop() {

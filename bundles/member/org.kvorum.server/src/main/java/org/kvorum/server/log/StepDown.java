@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * The first step of an orderly stop: declines the leadership for good, and waits until another member has it.
  * Thread-safe.
  */
-public final class Resignation {
-    private static final Logger LOG = LoggerFactory.getLogger(Resignation.class);
+public final class StepDown {
+    private static final Logger LOG = LoggerFactory.getLogger(StepDown.class);
     private static final Duration INTERVAL = Duration.ofMillis(5);
 
     private final ConsensusLoop consensus;
@@ -36,7 +36,7 @@ public final class Resignation {
      * @param loop the loop of the consensus
      * @param timeout how long the other voters are asked in turn
      */
-    public Resignation(
+    public StepDown(
             ConsensusLoop consensus,
             BooleanSupplier hasSuccessor,
             EventLoop loop,

@@ -4,8 +4,8 @@ package org.kvorum.server.framework;
 import org.jspecify.annotations.Nullable;
 
 /** Advice for operators whose member ran out of memory. When the heap is full, the JVM itself ends the process. */
-final class Exhaustion {
-    private Exhaustion() {}
+final class OutOfMemoryHints {
+    private OutOfMemoryHints() {}
 
     /** Returns advice if the failure is an {@link OutOfMemoryError}, otherwise {@code null}. */
     static @Nullable String hint(Throwable failure) {

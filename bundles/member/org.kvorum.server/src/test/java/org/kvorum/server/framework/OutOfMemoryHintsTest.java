@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class ExhaustionTest {
+class OutOfMemoryHintsTest {
     @Test
     void givesAdviceForEachKindOfMemory() {
-        assertThat(Exhaustion.hint(new OutOfMemoryError("unable to create native thread: possibly out of memory")))
+        assertThat(OutOfMemoryHints.hint(
+                        new OutOfMemoryError("unable to create native thread: possibly out of memory")))
                 .contains("more threads");
-        assertThat(Exhaustion.hint(new IllegalStateException(
+        assertThat(OutOfMemoryHints.hint(new IllegalStateException(
                         new OutOfMemoryError("Cannot reserve 8388608 bytes of direct buffer memory"))))
                 .contains("-XX:MaxDirectMemorySize");
-        assertThat(Exhaustion.hint(new IllegalStateException("broken"))).isNull();
+        assertThat(OutOfMemoryHints.hint(new IllegalStateException("broken"))).isNull();
     }
 }

@@ -20,18 +20,18 @@ import org.kvorum.command.RequestText;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.Promotion;
-import org.kvorum.server.lease.LeaseKeeping;
+import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
 
 /** Answers requests of other members. */
-public record PeerAnswers(
+public record PeerRequests(
         MemberRuntime runtime,
         StateMachine state,
         StatusReporter reporter,
         Admission admission,
         ReadBarrier barrier,
-        LeaseKeeping leaseKeeping,
+        LeaderLeases leases,
         Promotion promotion)
         implements PeerService {
     @Override
@@ -56,13 +56,13 @@ public record PeerAnswers(
     @Override
     public CompletionStage<LeaseReply> renewLease(long leaseId) {
         runtime.failPoints().reach(FailPoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
-        return leaseKeeping.renewHere(leaseId);
+        return leases.renewHere(leaseId);
     }
 
     @Override
     public CompletionStage<LeaseReply> leaseTimeToLive(long leaseId, boolean withKeys) {
         runtime.failPoints().reach(FailPoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
-        return leaseKeeping.timeToLiveHere(leaseId, withKeys);
+        return leases.timeToLiveHere(leaseId, withKeys);
     }
 
     @Override

@@ -24,20 +24,21 @@ import org.kvorum.api.transport.PeerClient;
 /**
  * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it
  * answers or the request times out. Thread-safe.
+ *
+ * @param loop runs the retries
  */
-public final class LeaseKeeping {
+public record LeaderLeases(
+        Cluster cluster,
+        EventLoop loop,
+        Ticker ticker,
+        Lessor lessor,
+        LeaseExpiry expiry,
+        Barriers barriers,
+        Duration requestTimeout,
+        FailPoints failPoints) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
     /** The timeout of one attempt. It is short, because a leader that does not respond may have been replaced. */
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
-
-    private final Cluster cluster;
-    private final EventLoop loop;
-    private final Ticker ticker;
-    private final Lessor lessor;
-    private final LeaseExpiry expiry;
-    private final Proofs proofs;
-    private final Duration requestTimeout;
-    private final FailPoints failPoints;
 
     /**
      * The way to the leader.
@@ -50,37 +51,13 @@ public final class LeaseKeeping {
     public record Cluster(long memberId, LongSupplier leader, Membership membership, Supplier<PeerClient> client) {}
 
     /**
-     * The proofs that this member was the leader at the time of the call.
+     * Read barriers, which prove that this member was the leader at the time of the call.
      *
      * @param allApplied completes when it has also applied everything that was committed then
      * @param revokesApplied completes when it has applied at least the revokes that were committed then
      */
-    public record Proofs(
+    public record Barriers(
             Supplier<CompletableFuture<Void>> allApplied, Supplier<CompletableFuture<Void>> revokesApplied) {}
-
-    /**
-     * Creates the keeper.
-     *
-     * @param loop runs the retries
-     */
-    public LeaseKeeping(
-            Cluster cluster,
-            EventLoop loop,
-            Ticker ticker,
-            Lessor lessor,
-            LeaseExpiry expiry,
-            Proofs proofs,
-            Duration requestTimeout,
-            FailPoints failPoints) {
-        this.failPoints = failPoints;
-        this.cluster = cluster;
-        this.loop = loop;
-        this.ticker = ticker;
-        this.lessor = lessor;
-        this.expiry = expiry;
-        this.proofs = proofs;
-        this.requestTimeout = requestTimeout;
-    }
 
     /** Renews a lease; completes with the new TTL in seconds, 0 if there is no such lease. */
     public CompletableFuture<Long> renew(long id) {
@@ -103,13 +80,13 @@ public final class LeaseKeeping {
     public CompletionStage<LeaseReply> renewHere(long id) {
         failPoints.reach(FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
         // The grant of an unknown lease may not be applied yet.
-        return here(lessor.exists(id) ? proofs.revokesApplied() : proofs.allApplied(), () -> expiry.renew(id)
+        return here(lessor.exists(id) ? barriers.revokesApplied() : barriers.allApplied(), () -> expiry.renew(id)
                 .thenApply(ttl -> ttl == 0 ? new LeaseReply.NotFound() : new LeaseReply.Renewed(id, ttl)));
     }
 
     /** Looks up a lease if this member is the leader. */
     public CompletionStage<LeaseReply> timeToLiveHere(long id, boolean withKeys) {
-        return here(proofs.allApplied(), () -> {
+        return here(barriers.allApplied(), () -> {
             if (!lessor.isPrimary()) {
                 throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
             }
@@ -129,7 +106,7 @@ public final class LeaseKeeping {
         if (cluster.leader().getAsLong() != cluster.memberId()) {
             return CompletableFuture.completedFuture(refused());
         }
-        return proof.get().thenCompose(proven -> job.get()).exceptionally(LeaseKeeping::refusal);
+        return proof.get().thenCompose(proven -> job.get()).exceptionally(LeaderLeases::refusal);
     }
 
     private static LeaseReply refusal(Throwable failure) {

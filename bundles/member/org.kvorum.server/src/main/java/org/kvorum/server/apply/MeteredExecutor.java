@@ -13,7 +13,7 @@ import org.kvorum.command.RequestText;
 import org.kvorum.raft.Outcome;
 
 /** Counts and times the commands of the next executor, and reports slow ones. Apply loop only. */
-public final class Observation implements CommandExecutor {
+public final class MeteredExecutor implements CommandExecutor {
     private static final double NANOS_PER_SECOND = 1e9;
 
     private final CommandExecutor next;
@@ -25,7 +25,7 @@ public final class Observation implements CommandExecutor {
     private final Metrics.Counter.CounterSeries grants;
     private final Metrics.Counter.CounterSeries revokes;
 
-    public Observation(CommandExecutor next, Ticker ticker, RequestTimes times, Metrics metrics) {
+    public MeteredExecutor(CommandExecutor next, Ticker ticker, RequestTimes times, Metrics metrics) {
         this.next = next;
         this.ticker = ticker;
         this.times = times;

@@ -16,27 +16,15 @@ import org.kvorum.server.log.ConsensusLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes messages from other members, and reports about their connections, to the consensus. */
-public final class PeerTraffic implements PeerHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerTraffic.class);
-
-    private final ConsensusLoop consensus;
-    private final Membership membership;
-    private final Consumer<Throwable> failure;
-    private final FailPoints failPoints;
-
-    /**
-     * Creates the handler.
-     *
-     * @param failure called with the reason if the member must stop
-     */
-    public PeerTraffic(
-            ConsensusLoop consensus, Membership membership, Consumer<Throwable> failure, FailPoints failPoints) {
-        this.failPoints = failPoints;
-        this.consensus = consensus;
-        this.membership = membership;
-        this.failure = failure;
-    }
+/**
+ * Passes messages from other members, and reports about their connections, to the consensus.
+ *
+ * @param failure called with the reason if the member must stop
+ */
+public record RaftPeerHandler(
+        ConsensusLoop consensus, Membership membership, Consumer<Throwable> failure, FailPoints failPoints)
+        implements PeerHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftPeerHandler.class);
 
     @Override
     public boolean process(Message message) {

@@ -18,57 +18,34 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Raft gives up a transfer after an election timeout, and a voter that has not yet applied its own promotion ignores
  * it. So the transfer is tried a few times, but not more, because no writes are possible in the meantime.
+ *
+ * @param leader returns the leader, 0 for none
+ * @param transfer starts a transfer to a voter
+ * @param loop runs the checks for the new leader
+ * @param electionTimeout how long Raft tries one transfer
+ * @param timeout how long the request may take
  */
-public final class Handover {
-    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+public record LeaderTransfer(
+        long memberId,
+        LongSupplier leader,
+        Membership membership,
+        LongConsumer transfer,
+        EventLoop loop,
+        Ticker ticker,
+        Duration electionTimeout,
+        Duration timeout) {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfer.class);
     private static final Duration INTERVAL = Duration.ofMillis(10);
     private static final int ATTEMPTS_MAX = 3;
-
-    private final long memberId;
-    private final LongSupplier leader;
-    private final Membership membership;
-    private final LongConsumer transfer;
-    private final EventLoop loop;
-    private final Ticker ticker;
-    private final Duration electionTimeout;
-    private final Duration timeout;
-
-    /**
-     * Creates the handover.
-     *
-     * @param leader returns the leader, 0 for none
-     * @param transfer starts a transfer to a voter
-     * @param loop runs the checks for the new leader
-     * @param electionTimeout how long Raft tries one transfer
-     * @param timeout how long the request may take
-     */
-    public Handover(
-            long memberId,
-            LongSupplier leader,
-            Membership membership,
-            LongConsumer transfer,
-            EventLoop loop,
-            Ticker ticker,
-            Duration electionTimeout,
-            Duration timeout) {
-        this.memberId = memberId;
-        this.leader = leader;
-        this.membership = membership;
-        this.transfer = transfer;
-        this.loop = loop;
-        this.ticker = ticker;
-        this.electionTimeout = electionTimeout;
-        this.timeout = timeout;
-    }
 
     /** Transfers the leadership. Completes when the member is the leader. */
     public CompletableFuture<Void> to(long transferee) {
         if (leader.getAsLong() != memberId) {
-            return CompletableFuture.failedFuture(new RequestException(ErrorCode.NOT_LEADER));
+            return RequestException.failed(ErrorCode.NOT_LEADER);
         }
         var member = membership.member(transferee);
         if (member.isEmpty() || member.get().learner()) {
-            return CompletableFuture.failedFuture(new RequestException(ErrorCode.BAD_LEADER_TRANSFEREE));
+            return RequestException.failed(ErrorCode.BAD_LEADER_TRANSFEREE);
         }
         var done = new CompletableFuture<Void>();
         if (transferee != memberId) {
