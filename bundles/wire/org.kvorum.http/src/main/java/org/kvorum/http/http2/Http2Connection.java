@@ -71,7 +71,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
      * The highest stream that the server has ended before the client did. Frames may still be on their way for it, and
      * for lower ones.
      */
-    private int lastCutOff;
+    private int lastReset;
 
     /**
      * Creates the handler of one connection.
@@ -160,12 +160,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     void reset(Http2Stream call, int code) {
         remove(call);
-        cutOff(call.id, code);
+        sendReset(call.id, code);
         call.cancel();
     }
 
-    private void cutOff(int stream, int code) {
-        lastCutOff = Math.max(lastCutOff, stream);
+    private void sendReset(int stream, int code) {
+        lastReset = Math.max(lastReset, stream);
         Frames.reset(writer.out, stream, code);
     }
 
@@ -331,7 +331,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     /** Returns whether the client knows that a stream is closed. */
     private boolean isClosedByClient(int stream) {
-        return lastCutOff < stream && stream <= lastStream;
+        return lastReset < stream && stream <= lastStream;
     }
 
     /** Takes the next {@code content} bytes of the input, from a frame that has {@code length} with its padding. */
@@ -379,11 +379,11 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
         lastStream = stream;
         if (!head.isValidRequest() || (ends && head.contentLength() > 0)) {
-            cutOff(stream, Http2Error.PROTOCOL);
+            sendReset(stream, Http2Error.PROTOCOL);
             return;
         }
         if (limits.concurrentStreamsMax() > 0 && streams.size() >= limits.concurrentStreamsMax()) {
-            cutOff(stream, Http2Error.REFUSED_STREAM);
+            sendReset(stream, Http2Error.REFUSED_STREAM);
             return;
         }
         var calls = head.isCall() ? handler : null;
@@ -413,12 +413,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     private void refuse(int stream, boolean isCall, boolean ends) {
         if (!isCall) {
-            cutOff(stream, Http2Error.ENHANCE_YOUR_CALM);
+            sendReset(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
         writer.heads.trailers(writer.out, stream, StatusCode.RESOURCE_EXHAUSTED, memory.refusal().text(), true);
         if (!ends) {
-            cutOff(stream, Http2Error.NONE);
+            sendReset(stream, Http2Error.NONE);
         }
     }
 
@@ -450,7 +450,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /** Called when the whole response of a stream is written. */
     void onAnswered(Http2Stream call) {
         if (!call.isClientDone()) {
-            cutOff(call.id, Http2Error.NONE);
+            sendReset(call.id, Http2Error.NONE);
         }
         remove(call);
         call.complete();
