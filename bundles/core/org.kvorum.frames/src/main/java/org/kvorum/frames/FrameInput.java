@@ -7,8 +7,8 @@ import java.util.Arrays;
  * Received bytes with a position. Arrays need fewer steps for each byte than buffer classes, which matters before the
  * JVM has compiled them. Not thread-safe.
  *
- * <p>Numbers are big-endian. A method with an index does not move the position. Reading beyond
- * the end is an error of the caller.
+ * <p>Numbers are big-endian. A method with an index does not move the position. Reading beyond the end is an error of
+ * the caller.
  */
 public final class FrameInput {
     private byte[] array;

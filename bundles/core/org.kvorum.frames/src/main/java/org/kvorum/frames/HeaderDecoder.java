@@ -18,8 +18,8 @@ public final class HeaderDecoder {
     private static final int TABLE_FIELDS_MAX = TABLE_BYTES_MAX / 32;
 
     /**
-     * One byte can name a field of 4 KiB, again and again. A block may name the whole table twice; beyond that, each
-     * of its bytes may stand for this many, which is twice the largest static field.
+     * One byte can name a field of 4 KiB, again and again. A block may name the whole table twice; beyond that, each of
+     * its bytes may stand for this many, which is twice the largest static field.
      */
     private static final int EXPANSION_MAX = 128;
 

@@ -4,7 +4,6 @@ package org.kvorum.rpc;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
@@ -19,7 +18,6 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.Binding;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.HttpServer;
-import org.kvorum.http.ListenUrl;
 import org.kvorum.http.grpc.GrpcMethods;
 import org.kvorum.http.grpc.LongAnswers;
 import org.kvorum.http.grpc.Mounts;
@@ -60,7 +58,6 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private final GrpcMethods methods;
     private final @Nullable Profiles profiles;
     private final HttpServer server;
-    private final List<ListenUrl> clientUrls;
     private final SlowCalls slowCalls;
     private final LocalChannel localChannel;
 
@@ -104,8 +101,6 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                         pages,
                         profiles,
                         scrapes));
-        this.clientUrls = Stream.concat(settings.clientUrls().stream(), settings.clientHttpUrls().stream())
-                .toList();
         try {
             this.server = new HttpServer(bindings(settings, http), settings.server(), environment, metrics, loops);
         } catch (RuntimeException e) {
@@ -113,13 +108,11 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             closeThreads();
             throw e;
         }
-        for (var url : settings.metricsUrls()) {
-            if (!server.addresses(url).isEmpty()) {
-                LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
-            }
+        for (var listener : server.listeners(Origin.OPERATION)) {
+            LOG.atInfo().addKeyValue("address", listener.url().text()).log("serving metrics");
         }
         // Scripts wait for these lines, so write them only when they are true.
-        Runnable report = () -> logServed(settings);
+        Runnable report = () -> server.listeners(Origin.CLIENT).forEach(listener -> logServed(listener, settings));
         var joined = member.joined();
         this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
     }
@@ -132,23 +125,16 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 new Binding(settings.metricsUrls(), null, http::forMetrics, Origin.OPERATION));
     }
 
-    private void logServed(EdgeSettings settings) {
-        var traffic = settings.clientHttpUrls().isEmpty() ? "grpc+http" : "grpc";
-        settings.clientUrls().forEach(url -> logServed(url, traffic));
-        settings.clientHttpUrls().forEach(url -> logServed(url, "http"));
-    }
-
-    private void logServed(ListenUrl url, String traffic) {
-        var addresses = server.addresses(url);
-        if (!addresses.isEmpty()) {
-            LOG.info("ready to serve client requests");
-        }
-        for (var address : addresses) {
+    private static void logServed(HttpServer.Listener listener, EdgeSettings settings) {
+        var withGrpc = settings.clientHttpUrls().isEmpty() ? "grpc+http" : "grpc";
+        var traffic = listener.binding().calls() == null ? "http" : withGrpc;
+        LOG.info("ready to serve client requests");
+        for (var address : listener.addresses()) {
             LOG.atInfo()
                     .addKeyValue("traffic", traffic)
                     .addKeyValue("address", AddressText.of(address))
                     .log(
-                            url.secure()
+                            listener.url().secure()
                                     ? "serving client traffic securely"
                                     : "serving client traffic insecurely; this is strongly discouraged!");
         }
@@ -156,9 +142,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
 
     @Override
     public List<SocketAddress> addresses() {
-        return clientUrls.stream()
-                .flatMap(url -> server.addresses(url).stream())
-                .toList();
+        return server.clientAddresses();
     }
 
     /** Completes when the member has joined its cluster, so that clients are served; on a thread that may block. */

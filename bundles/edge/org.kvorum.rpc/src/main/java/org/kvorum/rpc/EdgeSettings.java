@@ -58,12 +58,16 @@ record EdgeSettings(
                 settings.get(Setting.ENABLE_GRPC_GATEWAY),
                 settings.get(Setting.CORS),
                 settings.get(Setting.HOST_WHITELIST),
-                new ServerOptions(new GrpcLimits(
-                        messageBytesMax,
-                        settings.get(Setting.MAX_CONCURRENT_STREAMS),
-                        settings.get(Setting.GRPC_KEEPALIVE_MIN_TIME),
-                        settings.get(Setting.GRPC_KEEPALIVE_INTERVAL),
-                        settings.get(Setting.GRPC_KEEPALIVE_TIMEOUT)), security(settings), settings.get(Setting.SOCKET_REUSE_PORT), MemberGate.ERRORS),
+                new ServerOptions(
+                        new GrpcLimits(
+                                messageBytesMax,
+                                settings.get(Setting.MAX_CONCURRENT_STREAMS),
+                                settings.get(Setting.GRPC_KEEPALIVE_MIN_TIME),
+                                settings.get(Setting.GRPC_KEEPALIVE_INTERVAL),
+                                settings.get(Setting.GRPC_KEEPALIVE_TIMEOUT)),
+                        security(settings),
+                        settings.get(Setting.SOCKET_REUSE_PORT),
+                        MemberGate.ERRORS),
                 settings.get(Setting.METRICS).equals("extensive"),
                 settings.get(Setting.ENABLE_PPROF));
     }

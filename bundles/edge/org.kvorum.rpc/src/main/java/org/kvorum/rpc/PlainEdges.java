@@ -34,7 +34,14 @@ public final class PlainEdges implements ClientEdgeFactory {
         var loops = EventLoops.start(Runtime.getRuntime().availableProcessors());
         try {
             var edge = new ClientEdge(
-                    member, settings, environment, telemetry.metrics(), telemetry.exposition(), mounts, new PageMounts(), loops);
+                    member,
+                    settings,
+                    environment,
+                    telemetry.metrics(),
+                    telemetry.exposition(),
+                    mounts,
+                    new PageMounts(),
+                    loops);
             return new OpenEdge(edge, loops);
         } catch (RuntimeException e) {
             loops.close();

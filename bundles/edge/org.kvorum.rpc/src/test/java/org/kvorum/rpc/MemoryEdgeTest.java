@@ -142,7 +142,8 @@ final class MemoryEdgeTest {
 
     private static void assertUsedUp(Call call) {
         assertThat(call.status.join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        assertThat(call.status.join().getDescription()).isEqualTo(MemberGate.ERRORS.noMemory().text());
+        assertThat(call.status.join().getDescription())
+                .isEqualTo(MemberGate.ERRORS.noMemory().text());
     }
 
     /** Fails before a claim that nobody releases ends by itself. */

@@ -12,9 +12,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +39,16 @@ public final class HttpServer implements AutoCloseable {
     private final @Nullable ServerTls tls;
     private final List<PortListener> open = new ArrayList<>();
     private final List<Path> socketFiles = new ArrayList<>();
+    private final List<Listener> listeners = new ArrayList<>();
 
-    /** By identity, because equal URLs with port 0 get different addresses. */
-    private final Map<ListenUrl, List<SocketAddress>> bound = new IdentityHashMap<>();
+    /**
+     * An open URL.
+     *
+     * @param binding what is served there
+     * @param url the URL; the one with TLS if the port also serves its form without
+     * @param addresses at least one
+     */
+    public record Listener(Binding binding, ListenUrl url, List<SocketAddress> addresses) {}
 
     /**
      * Reads the certificates, and starts to listen. The caller closes the loops.
@@ -88,12 +93,18 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the addresses of a URL of the bindings. There may be several, and none if the port of the same URL with
-     * TLS serves it.
-     */
-    public List<SocketAddress> addresses(ListenUrl url) {
-        return List.copyOf(bound.getOrDefault(url, List.of()));
+    /** Returns the open URLs of the bindings with this origin, in their order. */
+    public List<Listener> listeners(Origin origin) {
+        return listeners.stream()
+                .filter(listener -> listener.binding().origin() == origin)
+                .toList();
+    }
+
+    /** Returns all addresses for {@linkplain Origin#CLIENT clients}. */
+    public List<SocketAddress> clientAddresses() {
+        return listeners(Origin.CLIENT).stream()
+                .flatMap(listener -> listener.addresses().stream())
+                .toList();
     }
 
     private void listen(Binding binding) {
@@ -106,9 +117,11 @@ public final class HttpServer implements AutoCloseable {
             var security = url.secure()
                     ? new PortSecurity(tls, plainToo, options.security().clientCertificates())
                     : PortSecurity.PLAIN;
-            BiFunction<String, ConnectionMemory.Account, Http2Connection> http2 = (user, account) -> new Http2Connection(
-                    binding.calls(), web::open, options.limits(), environment.ticker(), user, account);
-            bound.put(url, serve(url, binding.origin(), () -> new ProtocolSniffer(security, web, memory, http2)));
+            BiFunction<String, ConnectionMemory.Account, Http2Connection> http2 =
+                    (user, account) -> new Http2Connection(
+                            binding.calls(), web::open, options.limits(), environment.ticker(), user, account);
+            var addresses = serve(url, binding.origin(), () -> new ProtocolSniffer(security, web, memory, http2));
+            listeners.add(new Listener(binding, url, List.copyOf(addresses)));
         }
     }
 

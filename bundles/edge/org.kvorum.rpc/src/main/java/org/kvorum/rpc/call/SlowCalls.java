@@ -61,13 +61,7 @@ public final class SlowCalls implements SlowRequests {
         var content = read(() -> content(method, request), "");
         synchronized (latest) {
             latest.addFirst(new SlowRequest(
-                    start,
-                    duration,
-                    context.remoteAddress(),
-                    method,
-                    content,
-                    request.length(),
-                    responseBytes));
+                    start, duration, context.remoteAddress(), method, content, request.length(), responseBytes));
             if (latest.size() > KEPT_MAX) {
                 latest.removeLast();
             }

@@ -89,7 +89,9 @@ public final class HttpEndpoints {
         var pages = contributed.find(path);
         if (pages != null) {
             // without the headers that allow pages of other origins to read the answer
-            return rules.refusesHost(exchange) ? HttpBody.IGNORED : HttpRouter.of(pages).open(exchange);
+            return rules.refusesHost(exchange)
+                    ? HttpBody.IGNORED
+                    : HttpRouter.of(pages).open(exchange);
         }
         boolean forGateway = gatewayEnabled && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
         if (!forGateway) {

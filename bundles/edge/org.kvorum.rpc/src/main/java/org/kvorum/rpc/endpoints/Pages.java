@@ -77,9 +77,7 @@ final class Pages {
         var unused = CompletableFuture.supplyAsync(
                         () -> {
                             var page = exposition.page(accept);
-                            return gzip
-                                    ? new Exposition.Page(page.contentType(), Gzip.compress(page.body()))
-                                    : page;
+                            return gzip ? new Exposition.Page(page.contentType(), Gzip.compress(page.body())) : page;
                         },
                         loop)
                 .whenComplete(Defects.logged((page, failure) -> {

@@ -83,7 +83,7 @@ final class ProxyServer implements AutoCloseable {
 
     /** Returns the addresses for clients. */
     List<SocketAddress> addresses() {
-        return server.addresses(settings.url());
+        return server.clientAddresses();
     }
 
     @Override

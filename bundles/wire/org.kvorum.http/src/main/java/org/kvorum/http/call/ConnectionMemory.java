@@ -69,8 +69,8 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Returns the account of a connection. The first call counts the connection until it is closed, or closes it if there
-     * is no memory. Event loop only.
+     * Returns the account of a connection. The first call counts the connection until it is closed, or closes it if
+     * there is no memory. Event loop only.
      */
     public Account account(Channel connection) {
         var existing = accountOf(connection);

@@ -89,11 +89,7 @@ final class Deadlines {
             connection.reset(call, Http2Error.CANCEL);
         } else {
             writer.heads.trailers(
-                    writer.out,
-                    call.id,
-                    StatusCode.DEADLINE_EXCEEDED,
-                    "context deadline exceeded",
-                    !call.headersSent);
+                    writer.out, call.id, StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded", !call.headersSent);
             connection.reset(call, Http2Error.NONE);
         }
     }

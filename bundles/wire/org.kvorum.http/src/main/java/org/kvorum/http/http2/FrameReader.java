@@ -80,7 +80,8 @@ final class FrameReader {
         if (bytes != partBytes) {
             var memory = connection.memory();
             if (!memory.use(bytes - partBytes)) {
-                throw new Http2Error(Http2Error.ENHANCE_YOUR_CALM, memory.refusal().text());
+                throw new Http2Error(
+                        Http2Error.ENHANCE_YOUR_CALM, memory.refusal().text());
             }
             partBytes = bytes;
         }

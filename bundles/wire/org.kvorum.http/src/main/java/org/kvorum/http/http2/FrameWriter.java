@@ -26,7 +26,9 @@ final class FrameWriter {
 
     private final LoopBuffers buffers = LoopBuffers.current();
 
-    /** Collects frames until {@link #write}. It is shared with other connections, so it must be empty after an event. */
+    /**
+     * Collects frames until {@link #write}. It is shared with other connections, so it must be empty after an event.
+     */
     final FrameOutput out = buffers.output;
 
     final HeaderWriter heads = new HeaderWriter();

@@ -416,7 +416,12 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             sendReset(stream, Http2Error.ENHANCE_YOUR_CALM);
             return;
         }
-        writer.heads.trailers(writer.out, stream, StatusCode.RESOURCE_EXHAUSTED, memory.refusal().text(), true);
+        writer.heads.trailers(
+                writer.out,
+                stream,
+                StatusCode.RESOURCE_EXHAUSTED,
+                memory.refusal().text(),
+                true);
         if (!ends) {
             sendReset(stream, Http2Error.NONE);
         }

@@ -39,9 +39,9 @@ import java.util.regex.Pattern;
 import org.kvorum.sockets.RequestDecoder;
 
 /**
- * Serves a streamed response over a WebSocket. Converts received frames to the body of a POST request, and each
- * message of the response to a frame, so that the HTTP handlers need no changes. The body ends only with the
- * connection, so a unary call gets no answer.
+ * Serves a streamed response over a WebSocket. Converts received frames to the body of a POST request, and each message
+ * of the response to a frame, so that the HTTP handlers need no changes. The body ends only with the connection, so a
+ * unary call gets no answer.
  */
 final class WebSocketBridge extends ChannelDuplexHandler {
     private static final String BEARER = "Bearer";

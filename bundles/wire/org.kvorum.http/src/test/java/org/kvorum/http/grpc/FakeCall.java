@@ -30,12 +30,15 @@ final class FakeCall implements Exchange {
         var mounts = new Mounts(Metrics.none(), "");
         mounts.mount(new One(service, called));
         method = service + "/" + called.name();
-        return new GrpcMethods(mounts, new Interceptor() {}, new LongAnswers(1 << 20, new ServerErrors("")), System::nanoTime).open(this);
+        return new GrpcMethods(
+                        mounts, new Interceptor() {}, new LongAnswers(1 << 20, new ServerErrors("")), System::nanoTime)
+                .open(this);
     }
 
     /** Returns the context of a call that is never canceled. */
     RpcContext context() {
-        return (RpcContext) begin("x.Test", new RpcMethod.Unary("Idle", Access.EVERYBODY, (context, request, reply) -> {}));
+        return (RpcContext)
+                begin("x.Test", new RpcMethod.Unary("Idle", Access.EVERYBODY, (context, request, reply) -> {}));
     }
 
     @Override

@@ -84,7 +84,8 @@ final class LongAnswersWaitTest {
         public void stream(LongMessage message) {
             started.countDown();
             try {
-                answers.output(piece -> {}, () -> reads, new FakeCall().context()).write(new byte[64 * 1024]);
+                answers.output(piece -> {}, () -> reads, new FakeCall().context())
+                        .write(new byte[64 * 1024]);
             } catch (IOException stopped) {
                 // the test has ended
             }

@@ -37,7 +37,11 @@ final class Client {
     /** The number of content bytes on all streams. */
     int dataBytes;
 
-    Client(@Nullable CallHandler handler, Function<WebExchange, CallEvents> web, GrpcLimits limits, ConnectionMemory memory) {
+    Client(
+            @Nullable CallHandler handler,
+            Function<WebExchange, CallEvents> web,
+            GrpcLimits limits,
+            ConnectionMemory memory) {
         channel = new EmbeddedChannel(new Http2Connection(handler, web, limits, () -> nanos, "", memory.account()));
         send(Unpooled.wrappedBuffer(Frames.PREFACE));
         frame(Frames.SETTINGS, 0, 0);

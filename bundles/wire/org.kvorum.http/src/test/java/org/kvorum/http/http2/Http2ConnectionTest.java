@@ -273,7 +273,8 @@ final class Http2ConnectionTest {
             }
         }
         assertThat(calls).hasSizeBetween(50, 110);
-        assertThat(slow.frames()).contains("599 200 status 8 " + new ServerErrors("").noMemory().text() + " end");
+        assertThat(slow.frames())
+                .contains("599 200 status 8 " + new ServerErrors("").noMemory().text() + " end");
 
         int before = calls.size();
         slow.number(Frames.WINDOW_UPDATE, 0, 1 << 20);
@@ -413,7 +414,11 @@ final class Http2ConnectionTest {
 
     @Test
     void aPortWithoutGrpcAnswersAllRequestsAlike() throws Exception {
-        var web = new Client(null, this::page, Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors("")));
+        var web = new Client(
+                null,
+                this::page,
+                Client.LIMITS,
+                new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors("")));
 
         web.open(1, NONE);
 
