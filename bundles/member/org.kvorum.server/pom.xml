@@ -25,6 +25,12 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
+    <!-- only for the numbers of fields, which the compiler copies -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.proto</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>

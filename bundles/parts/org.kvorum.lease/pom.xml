@@ -20,6 +20,12 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
+    <!-- only for the numbers of fields, which the compiler copies -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.proto</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.env.sim</artifactId>

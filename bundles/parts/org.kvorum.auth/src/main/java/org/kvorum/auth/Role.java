@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
+import static org.kvorum.proto.authpb.Role.NAME_FIELD_NUMBER;
+import static org.kvorum.proto.authpb.Role.KEYPERMISSION_FIELD_NUMBER;
 import static org.kvorum.bytes.WireReader.BYTES;
 
 import java.util.ArrayList;
@@ -29,8 +31,8 @@ record Role(String name, List<Permission> permissions) {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case BYTES + 1 -> name = in.bytes().toStringUtf8();
-                case BYTES + 2 -> permissions.add(Permission.decode(in.bytes()));
+                case BYTES + NAME_FIELD_NUMBER -> name = in.bytes().toStringUtf8();
+                case BYTES + KEYPERMISSION_FIELD_NUMBER -> permissions.add(Permission.decode(in.bytes()));
                 default -> in.skip();
             }
         }
@@ -38,8 +40,8 @@ record Role(String name, List<Permission> permissions) {
     }
 
     Bytes encode() {
-        var out = new WireWriter(128).string(1, name);
-        permissions.forEach(permission -> out.message(2, permission::writeTo));
+        var out = new WireWriter(128).string(NAME_FIELD_NUMBER, name);
+        permissions.forEach(permission -> out.message(KEYPERMISSION_FIELD_NUMBER, permission::writeTo));
         return out.toBytes();
     }
 

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
+import static org.kvorum.proto.authpb.User.ROLES_FIELD_NUMBER;
+import static org.kvorum.proto.authpb.User.OPTIONS_FIELD_NUMBER;
+import static org.kvorum.proto.authpb.User.PASSWORD_FIELD_NUMBER;
+import org.kvorum.proto.authpb.UserAddOptions;
+import static org.kvorum.proto.authpb.User.NAME_FIELD_NUMBER;
 import static org.kvorum.bytes.WireReader.BYTES;
 
 import java.util.ArrayList;
@@ -35,20 +40,20 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case BYTES + 1 -> name = in.bytes().toStringUtf8();
-                case BYTES + 2 -> password = in.bytes();
-                case BYTES + 3 -> roles.add(in.string());
-                case BYTES + 4 -> options = in.merged(options);
+                case BYTES + NAME_FIELD_NUMBER -> name = in.bytes().toStringUtf8();
+                case BYTES + PASSWORD_FIELD_NUMBER -> password = in.bytes();
+                case BYTES + ROLES_FIELD_NUMBER -> roles.add(in.string());
+                case BYTES + OPTIONS_FIELD_NUMBER -> options = in.merged(options);
                 default -> in.skip();
             }
         }
-        return new User(name, password, WireReader.findNumber(1, options) != 0, roles);
+        return new User(name, password, WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0, roles);
     }
 
     Bytes encode() {
-        var out = new WireWriter(128).string(1, name).bytes(2, password);
-        roles.forEach(role -> out.bytesPresent(3, Bytes.utf8(role)));
-        return out.message(4, options -> options.bool(1, noPassword)).toBytes();
+        var out = new WireWriter(128).string(NAME_FIELD_NUMBER, name).bytes(PASSWORD_FIELD_NUMBER, password);
+        roles.forEach(role -> out.bytesPresent(ROLES_FIELD_NUMBER, Bytes.utf8(role)));
+        return out.message(OPTIONS_FIELD_NUMBER, options -> options.bool(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, noPassword)).toBytes();
     }
 
     User withPassword(Bytes changed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lease;
 
+import org.kvorum.proto.leasepb.Lease;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
@@ -16,9 +17,9 @@ record LeaseRecord(long id, long ttlSeconds, long remainingSeconds) {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case VARINT + 2 -> ttlSeconds = in.varint();
-                case VARINT + 3 -> remainingSeconds = in.varint();
+                case VARINT + Lease.ID_FIELD_NUMBER -> id = in.varint();
+                case VARINT + Lease.TTL_FIELD_NUMBER -> ttlSeconds = in.varint();
+                case VARINT + Lease.REMAININGTTL_FIELD_NUMBER -> remainingSeconds = in.varint();
                 default -> in.skip();
             }
         }
@@ -31,9 +32,9 @@ record LeaseRecord(long id, long ttlSeconds, long remainingSeconds) {
 
     Bytes encode() {
         return new WireWriter(32)
-                .varint(1, id)
-                .varint(2, ttlSeconds)
-                .varint(3, remainingSeconds)
+                .varint(Lease.ID_FIELD_NUMBER, id)
+                .varint(Lease.TTL_FIELD_NUMBER, ttlSeconds)
+                .varint(Lease.REMAININGTTL_FIELD_NUMBER, remainingSeconds)
                 .toBytes();
     }
 }

@@ -1,6 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
+import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetRequest;
+import org.kvorum.proto.etcdserverpb.AuthStatusResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserGetRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleListResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserListResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserGetResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,8 +79,8 @@ public final class AuthService implements RpcService {
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         Calls.answer(member.linearizableRead(), reply, read -> begin().bool(
-                        2, member.users().auth().isEnabled())
-                .varint(3, member.users().auth().revision())
+                        AuthStatusResponse.ENABLED_FIELD_NUMBER, member.users().auth().isEnabled())
+                .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, member.users().auth().revision())
                 .toBytes());
     }
 
@@ -77,9 +88,9 @@ public final class AuthService implements RpcService {
         Calls.answer(
                 member.users()
                         .authenticate(
-                                WireReader.findText(1, message), WireReader.findText(2, message), context.caller()),
+                                WireReader.findText(AuthenticateRequest.NAME_FIELD_NUMBER, message), WireReader.findText(AuthenticateRequest.PASSWORD_FIELD_NUMBER, message), context.caller()),
                 reply,
-                token -> begin().string(2, token).toBytes());
+                token -> begin().string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token).toBytes());
     }
 
     // ------------------------------------------------------------ changes
@@ -101,7 +112,7 @@ public final class AuthService implements RpcService {
                         ? propose(new AuthCommand.UserAdd(request.name(), true, ""), context)
                         : member.users()
                                 .proposeWithPassword(
-                                        WireReader.findText(2, message),
+                                        WireReader.findText(AuthUserAddRequest.PASSWORD_FIELD_NUMBER, message),
                                         hash -> new AuthCommand.UserAdd(request.name(), false, hash),
                                         context.caller()),
                 reply);
@@ -109,7 +120,7 @@ public final class AuthService implements RpcService {
 
     private void changePassword(RpcContext context, Bytes message, UnaryReply reply) {
         var request = (AuthCommand.UserChangePassword) decode(Method.USER_CHANGE_PASSWORD, message);
-        var password = WireReader.findText(2, message);
+        var password = WireReader.findText(AuthUserChangePasswordRequest.PASSWORD_FIELD_NUMBER, message);
         // As in etcd, a client may send a hash instead of a password.
         answer(
                 password.isEmpty()
@@ -134,24 +145,24 @@ public final class AuthService implements RpcService {
 
     /** Every user may see its own roles. */
     private void user(RpcContext context, Bytes message, UnaryReply reply) {
-        var name = WireReader.findText(1, message);
+        var name = WireReader.findText(AuthUserGetRequest.NAME_FIELD_NUMBER, message);
         read(
                 Method.USER_GET,
                 RequestText.text("name", name),
                 caller -> name.equals(caller.username()),
                 context,
                 reply,
-                () -> names(found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
+                () -> names(AuthUserGetResponse.ROLES_FIELD_NUMBER, found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
     }
 
     private void users(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(member.users().auth().users()));
+        read(reply, () -> names(AuthUserListResponse.USERS_FIELD_NUMBER, member.users().auth().users()));
     }
 
     /** Every user may see the permissions of its own roles. */
     private void role(RpcContext context, Bytes message, UnaryReply reply) {
-        var name = WireReader.findText(1, message);
+        var name = WireReader.findText(AuthRoleGetRequest.ROLE_FIELD_NUMBER, message);
         Predicate<Caller> own = caller -> member.users()
                 .auth()
                 .rolesOf(caller.username())
@@ -160,14 +171,14 @@ public final class AuthService implements RpcService {
         read(Method.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
             var out = begin();
             found(member.users().auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
-                    .forEach(permission -> out.message(2, permission::writeTo));
+                    .forEach(permission -> out.message(AuthRoleGetResponse.PERM_FIELD_NUMBER, permission::writeTo));
             return out;
         });
     }
 
     private void roles(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(member.users().auth().roles()));
+        read(reply, () -> names(AuthRoleListResponse.ROLES_FIELD_NUMBER, member.users().auth().roles()));
     }
 
     @FunctionalInterface
@@ -191,9 +202,9 @@ public final class AuthService implements RpcService {
         Calls.answer(admitted, reply, WireWriter::toBytes);
     }
 
-    private WireWriter names(List<String> names) {
+    private WireWriter names(int field, List<String> names) {
         var out = headers.begin(member.keys().store().revision(), names.size() * NAME_BYTES);
-        names.forEach(name -> out.bytesPresent(2, Bytes.utf8(name)));
+        names.forEach(name -> out.bytesPresent(field, Bytes.utf8(name)));
         return out;
     }
 

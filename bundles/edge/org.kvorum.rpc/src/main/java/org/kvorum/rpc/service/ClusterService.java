@@ -1,6 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import org.kvorum.proto.etcdserverpb.MemberAddResponse;
+import org.kvorum.proto.etcdserverpb.MemberUpdateRequest;
+import static org.kvorum.proto.etcdserverpb.Member.NAME_FIELD_NUMBER;
+import org.kvorum.proto.etcdserverpb.MemberRemoveRequest;
+import static org.kvorum.proto.etcdserverpb.Member.CLIENTURLS_FIELD_NUMBER;
+import org.kvorum.proto.etcdserverpb.MemberPromoteRequest;
+import static org.kvorum.proto.etcdserverpb.Member.ID_FIELD_NUMBER;
+import org.kvorum.proto.etcdserverpb.MemberListResponse;
+import org.kvorum.proto.etcdserverpb.MemberAddRequest;
+import static org.kvorum.proto.etcdserverpb.Member.PEERURLS_FIELD_NUMBER;
+import static org.kvorum.proto.etcdserverpb.Member.ISLEARNER_FIELD_NUMBER;
+import org.kvorum.proto.etcdserverpb.MemberListRequest;
+import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
+import org.kvorum.proto.etcdserverpb.MemberPromoteResponse;
+import org.kvorum.proto.etcdserverpb.MemberRemoveResponse;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
@@ -55,8 +70,8 @@ public final class ClusterService implements RpcService {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case BYTES + 1 -> peerUrls.add(in.string());
-                case VARINT + 2 -> learner = in.bool();
+                case BYTES + MemberAddRequest.PEERURLS_FIELD_NUMBER -> peerUrls.add(in.string());
+                case VARINT + MemberAddRequest.ISLEARNER_FIELD_NUMBER -> learner = in.bool();
                 default -> in.skip();
             }
         }
@@ -66,14 +81,14 @@ public final class ClusterService implements RpcService {
                 () -> member.cluster().addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()),
                 change -> {
                     var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
-                    change.member().ifPresent(added -> out.message(2, body -> write(body, added)));
-                    return members(out, 3, change.members());
+                    change.member().ifPresent(added -> out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
+                    return members(out, MemberAddResponse.MEMBERS_FIELD_NUMBER, change.members());
                 });
     }
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
-        long id = WireReader.findNumber(1, message);
-        answer(reply, () -> member.cluster().removeMember(id, context.caller()), this::members);
+        long id = WireReader.findNumber(MemberRemoveRequest.ID_FIELD_NUMBER, message);
+        answer(reply, () -> member.cluster().removeMember(id, context.caller()), members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
     }
 
     /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
@@ -83,8 +98,8 @@ public final class ClusterService implements RpcService {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case BYTES + 2 -> peerUrls.add(in.string());
+                case VARINT + MemberUpdateRequest.ID_FIELD_NUMBER -> id = in.varint();
+                case BYTES + MemberUpdateRequest.PEERURLS_FIELD_NUMBER -> peerUrls.add(in.string());
                 default -> in.skip();
             }
         }
@@ -92,21 +107,21 @@ public final class ClusterService implements RpcService {
         answer(
                 reply,
                 () -> member.cluster().updateMember(changed, MemberUrls.normalized(peerUrls), context.caller()),
-                this::members);
+                members(MemberUpdateResponse.MEMBERS_FIELD_NUMBER));
     }
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
-        long id = WireReader.findNumber(1, message);
-        answer(reply, () -> member.cluster().promoteMember(id, context.caller()), this::members);
+        long id = WireReader.findNumber(MemberPromoteRequest.ID_FIELD_NUMBER, message);
+        answer(reply, () -> member.cluster().promoteMember(id, context.caller()), members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
     }
 
     private void list(RpcContext context, Bytes message, UnaryReply reply) {
-        boolean linearizable = WireReader.findNumber(1, message) != 0;
+        boolean linearizable = WireReader.findNumber(MemberListRequest.LINEARIZABLE_FIELD_NUMBER, message) != 0;
         CompletableFuture<?> caughtUp =
                 linearizable ? member.linearizableRead() : CompletableFuture.completedFuture(Boolean.TRUE);
         Calls.answer(caughtUp, reply, done -> {
             var members = member.cluster().members();
-            return members(headers.begin(0, members.size() * MEMBER_BYTES), 2, members);
+            return members(headers.begin(0, members.size() * MEMBER_BYTES), MemberListResponse.MEMBERS_FIELD_NUMBER, members);
         });
     }
 
@@ -127,9 +142,8 @@ public final class ClusterService implements RpcService {
         Calls.answer(result, reply, encoder);
     }
 
-    private Bytes members(MemberChange change) {
-        var members = change.members();
-        return members(headers.begin(0, members.size() * MEMBER_BYTES), 2, members);
+    private Function<MemberChange, Bytes> members(int field) {
+        return change -> members(headers.begin(0, change.members().size() * MEMBER_BYTES), field, change.members());
     }
 
     private static Bytes members(WireWriter out, int field, List<MemberInfo> members) {
@@ -138,9 +152,9 @@ public final class ClusterService implements RpcService {
     }
 
     private static void write(WireWriter out, MemberInfo info) {
-        out.varint(1, info.id()).string(2, info.name());
-        info.peerUrls().forEach(url -> out.bytesPresent(3, Bytes.utf8(url)));
-        info.clientUrls().forEach(url -> out.bytesPresent(4, Bytes.utf8(url)));
-        out.bool(5, info.learner());
+        out.varint(ID_FIELD_NUMBER, info.id()).string(NAME_FIELD_NUMBER, info.name());
+        info.peerUrls().forEach(url -> out.bytesPresent(PEERURLS_FIELD_NUMBER, Bytes.utf8(url)));
+        info.clientUrls().forEach(url -> out.bytesPresent(CLIENTURLS_FIELD_NUMBER, Bytes.utf8(url)));
+        out.bool(ISLEARNER_FIELD_NUMBER, info.learner());
     }
 }

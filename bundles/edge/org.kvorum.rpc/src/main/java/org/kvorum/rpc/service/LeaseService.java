@@ -1,6 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
+import org.kvorum.proto.etcdserverpb.LeaseLeasesResponse;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import org.kvorum.proto.etcdserverpb.LeaseStatus;
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.ArrayDeque;
@@ -71,8 +78,8 @@ public final class LeaseService implements RpcService {
         Calls.answer(member.propose(request, context.caller()), reply, result -> {
             var granted = (ApplyResult.LeaseGranted) result;
             return headers.begin(granted.revision(), 2 * LEASE_BYTES)
-                    .varint(2, granted.id())
-                    .varint(3, granted.ttlSeconds())
+                    .varint(LeaseGrantResponse.ID_FIELD_NUMBER, granted.id())
+                    .varint(LeaseGrantResponse.TTL_FIELD_NUMBER, granted.ttlSeconds())
                     .toBytes();
         });
     }
@@ -91,17 +98,17 @@ public final class LeaseService implements RpcService {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case VARINT + 2 -> keys = in.bool();
+                case VARINT + LeaseTimeToLiveRequest.ID_FIELD_NUMBER -> id = in.varint();
+                case VARINT + LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER -> keys = in.bool();
                 default -> in.skip();
             }
         }
         Calls.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
             var out = headers.begin(member.keys().store().revision(), 4 * LEASE_BYTES)
-                    .varint(2, lease.id())
-                    .varint(3, lease.remainingSeconds())
-                    .varint(4, lease.grantedTtlSeconds());
-            lease.keys().forEach(key -> out.bytesPresent(5, key));
+                    .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
+                    .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
+                    .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds());
+            lease.keys().forEach(key -> out.bytesPresent(LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER, key));
             return out.toBytes();
         });
     }
@@ -111,7 +118,7 @@ public final class LeaseService implements RpcService {
         Calls.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
             var out = headers.begin(member.keys().store().revision(), ids.size() * LEASE_BYTES);
             for (long id : ids) {
-                out.message(2, lease -> lease.varint(1, id));
+                out.message(LeaseLeasesResponse.LEASES_FIELD_NUMBER, lease -> lease.varint(LeaseStatus.ID_FIELD_NUMBER, id));
             }
             return out.toBytes();
         });
@@ -147,7 +154,7 @@ public final class LeaseService implements RpcService {
         public void next(Bytes request) {
             long id;
             try {
-                id = WireReader.findNumber(1, request);
+                id = WireReader.findNumber(LeaseKeepAliveRequest.ID_FIELD_NUMBER, request);
             } catch (RuntimeException e) {
                 end();
                 responses.fail(RpcException.of(e));
@@ -245,8 +252,8 @@ public final class LeaseService implements RpcService {
                 return;
             }
             responses.send(headers.begin(revision, 2 * LEASE_BYTES)
-                    .varint(2, id)
-                    .varint(3, ttl == null ? 0 : ttl)
+                    .varint(LeaseKeepAliveResponse.ID_FIELD_NUMBER, id)
+                    .varint(LeaseKeepAliveResponse.TTL_FIELD_NUMBER, ttl == null ? 0 : ttl)
                     .toBytes());
             boolean complete;
             synchronized (this) {

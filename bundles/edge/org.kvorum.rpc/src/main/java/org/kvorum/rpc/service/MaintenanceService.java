@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import org.kvorum.proto.etcdserverpb.DowngradeResponse;
+import org.kvorum.proto.etcdserverpb.StatusResponse;
+import org.kvorum.proto.etcdserverpb.DowngradeRequest;
+import org.kvorum.proto.etcdserverpb.AlarmResponse;
+import org.kvorum.proto.etcdserverpb.HashKVResponse;
+import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
+import org.kvorum.proto.etcdserverpb.AlarmMember;
+import org.kvorum.proto.etcdserverpb.DowngradeInfo;
+import org.kvorum.proto.etcdserverpb.HashKVRequest;
+import org.kvorum.proto.etcdserverpb.HashResponse;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
@@ -82,7 +92,7 @@ public final class MaintenanceService implements RpcService {
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
         Calls.answer(
-                member.maintenance().moveLeader(WireReader.findNumber(1, message), context.caller()),
+                member.maintenance().moveLeader(WireReader.findNumber(MoveLeaderRequest.TARGETID_FIELD_NUMBER, message), context.caller()),
                 reply,
                 done -> Bytes.EMPTY);
     }
@@ -93,8 +103,8 @@ public final class MaintenanceService implements RpcService {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> action = in.int32();
-                case BYTES + 2 -> target = in.string();
+                case VARINT + DowngradeRequest.ACTION_FIELD_NUMBER -> action = in.int32();
+                case BYTES + DowngradeRequest.VERSION_FIELD_NUMBER -> target = in.string();
                 default -> in.skip();
             }
         }
@@ -108,7 +118,7 @@ public final class MaintenanceService implements RpcService {
                 reply,
                 clusterVersion -> headers.begin(
                                 member.keys().store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
-                        .string(2, majorMinor(clusterVersion))
+                        .string(DowngradeResponse.VERSION_FIELD_NUMBER, majorMinor(clusterVersion))
                         .toBytes());
     }
 
@@ -120,7 +130,7 @@ public final class MaintenanceService implements RpcService {
     private Bytes alarms(List<AlarmRequest> alarms, long revision) {
         var out = headers.begin(revision, alarms.size() * ALARM_BYTES + ALARM_BYTES);
         for (var alarm : alarms) {
-            out.message(2, body -> body.varint(1, alarm.memberId()).varint(2, alarm.alarm()));
+            out.message(AlarmResponse.ALARMS_FIELD_NUMBER, body -> body.varint(AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId()).varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm()));
         }
         return out.toBytes();
     }
@@ -129,26 +139,26 @@ public final class MaintenanceService implements RpcService {
         WireReader.check(message);
         var status = member.status();
         var out = headers.begin(status.revision(), STATUS_BYTES)
-                .string(2, version)
-                .varint(3, status.dbSizeBytes())
-                .varint(4, status.leader())
-                .varint(5, status.committedIndex())
-                .varint(6, status.term())
-                .varint(7, status.appliedIndex());
+                .string(StatusResponse.VERSION_FIELD_NUMBER, version)
+                .varint(StatusResponse.DBSIZE_FIELD_NUMBER, status.dbSizeBytes())
+                .varint(StatusResponse.LEADER_FIELD_NUMBER, status.leader())
+                .varint(StatusResponse.RAFTINDEX_FIELD_NUMBER, status.committedIndex())
+                .varint(StatusResponse.RAFTTERM_FIELD_NUMBER, status.term())
+                .varint(StatusResponse.RAFTAPPLIEDINDEX_FIELD_NUMBER, status.appliedIndex());
         if (status.leader() == 0) {
-            out.string(8, RpcException.of(ErrorCode.NO_LEADER).text());
+            out.string(StatusResponse.ERRORS_FIELD_NUMBER, RpcException.of(ErrorCode.NO_LEADER).text());
         }
-        member.fault().ifPresent(fault -> out.string(8, fault.reason()));
+        member.fault().ifPresent(fault -> out.string(StatusResponse.ERRORS_FIELD_NUMBER, fault.reason()));
         for (var alarm : status.alarms()) {
-            out.string(8, "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
+            out.string(StatusResponse.ERRORS_FIELD_NUMBER, "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
         }
-        reply.send(out.varint(9, status.dbSizeInUseBytes())
-                .bool(10, status.learner())
-                .string(11, status.storageVersion())
-                .varint(12, status.quotaBytes())
-                .message(13, downgrade -> {
+        reply.send(out.varint(StatusResponse.DBSIZEINUSE_FIELD_NUMBER, status.dbSizeInUseBytes())
+                .bool(StatusResponse.ISLEARNER_FIELD_NUMBER, status.learner())
+                .string(StatusResponse.STORAGEVERSION_FIELD_NUMBER, status.storageVersion())
+                .varint(StatusResponse.DBSIZEQUOTA_FIELD_NUMBER, status.quotaBytes())
+                .message(StatusResponse.DOWNGRADEINFO_FIELD_NUMBER, downgrade -> {
                     var target = member.maintenance().downgradeTarget();
-                    downgrade.bool(1, !target.isEmpty()).string(2, target);
+                    downgrade.bool(DowngradeInfo.ENABLED_FIELD_NUMBER, !target.isEmpty()).string(DowngradeInfo.TARGETVERSION_FIELD_NUMBER, target);
                 })
                 .toBytes());
     }
@@ -172,21 +182,21 @@ public final class MaintenanceService implements RpcService {
         WireReader.check(message);
         Calls.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> headers.begin(
                         member.keys().store().revision(), ALARM_BYTES)
-                .varint(2, Integer.toUnsignedLong(hash))
+                .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
                 .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {
-        long revision = WireReader.findNumber(1, message);
+        long revision = WireReader.findNumber(HashKVRequest.REVISION_FIELD_NUMBER, message);
         Calls.answer(member.offload(() -> member.keys().store().hashKv(revision)), reply, this::hashKv);
     }
 
     private Bytes hashKv(KvHash hash) {
         if (hash instanceof KvHash.Value value) {
             return headers.begin(value.currentRevision(), 4 * ALARM_BYTES)
-                    .varint(2, Integer.toUnsignedLong(value.hash()))
-                    .varint(3, value.compactRevision())
-                    .varint(4, value.hashRevision())
+                    .varint(HashKVResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(value.hash()))
+                    .varint(HashKVResponse.COMPACT_REVISION_FIELD_NUMBER, value.compactRevision())
+                    .varint(HashKVResponse.HASH_REVISION_FIELD_NUMBER, value.hashRevision())
                     .toBytes();
         }
         throw RpcException.of(hash instanceof KvHash.Compacted ? ErrorCode.COMPACTED : ErrorCode.FUTURE_REVISION);

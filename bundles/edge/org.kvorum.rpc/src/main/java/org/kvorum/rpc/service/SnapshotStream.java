@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -185,9 +186,9 @@ final class SnapshotStream implements RequestStream {
 
     private Bytes message(Bytes blob) {
         return new WireWriter(blob.length() + version.length() + MESSAGE_OVERHEAD_BYTES)
-                .varint(2, remainingBytes)
-                .bytesPresent(3, blob)
-                .string(4, version)
+                .varint(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remainingBytes)
+                .bytesPresent(SnapshotResponse.BLOB_FIELD_NUMBER, blob)
+                .string(SnapshotResponse.VERSION_FIELD_NUMBER, version)
                 .toBytes();
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
+import org.kvorum.proto.etcdserverpb.AlarmMember;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.ArrayList;
@@ -120,8 +121,8 @@ public final class Alarms {
     /** An {@code etcdserverpb.AlarmMember}: member and kind. */
     private static Bytes encode(AlarmRequest alarm) {
         return new WireWriter(16)
-                .varint(1, alarm.memberId())
-                .varint(2, alarm.alarm())
+                .varint(AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId())
+                .varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm())
                 .toBytes();
     }
 
@@ -131,8 +132,8 @@ public final class Alarms {
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> memberId = in.varint();
-                case VARINT + 2 -> kind = in.int32();
+                case VARINT + AlarmMember.MEMBERID_FIELD_NUMBER -> memberId = in.varint();
+                case VARINT + AlarmMember.ALARM_FIELD_NUMBER -> kind = in.int32();
                 default -> in.skip();
             }
         }

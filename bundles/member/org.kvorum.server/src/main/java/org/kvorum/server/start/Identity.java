@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
+import org.kvorum.proto.etcdserverpb.Metadata;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
@@ -14,8 +15,8 @@ import org.kvorum.bytes.WireWriter;
 public record Identity(long memberId, long clusterId) {
     public Bytes encode() {
         return new WireWriter(24)
-                .varintPresent(1, memberId)
-                .varintPresent(2, clusterId)
+                .varintPresent(Metadata.NODEID_FIELD_NUMBER, memberId)
+                .varintPresent(Metadata.CLUSTERID_FIELD_NUMBER, clusterId)
                 .toBytes();
     }
 
@@ -25,8 +26,8 @@ public record Identity(long memberId, long clusterId) {
         var in = new WireReader(metadata);
         while (in.next()) {
             switch (in.tag()) {
-                case VARINT + 1 -> memberId = in.varint();
-                case VARINT + 2 -> clusterId = in.varint();
+                case VARINT + Metadata.NODEID_FIELD_NUMBER -> memberId = in.varint();
+                case VARINT + Metadata.CLUSTERID_FIELD_NUMBER -> clusterId = in.varint();
                 default -> in.skip();
             }
         }
