@@ -107,11 +107,12 @@
     <!-- Most test runs last for seconds, in which the second compiler costs more than it saves. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
     <!-- The options of distro/bin/kvorum for the compilers and the collector; ScriptTest compares them. -->
-    <test.launcher>-XX:MinHeapSize=8m -XX:InitialHeapSize=32m -XX:+UseG1GC -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=1 -XX:G1PeriodicGCInterval=10000
-      -XX:MinHeapFreeRatio=25 -XX:MaxHeapFreeRatio=40 -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70
-      -XX:SurvivorRatio=1 -XX:TargetSurvivorRatio=90 -XX:MaxTenuringThreshold=3 -XX:MaxInlineLevel=9 -XX:InlineSmallCode=1000
-      -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000
-      -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:C1InlineStackLimit=10</test.launcher>
+    <test.launcher>-XX:+UseG1GC -XX:InitialHeapSize=32m -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=1
+      -XX:MinHeapFreeRatio=25 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=10000 -XX:-G1UseAdaptiveIHOP
+      -XX:InitiatingHeapOccupancyPercent=70 -XX:SurvivorRatio=1 -XX:MaxTenuringThreshold=3 -XX:MaxInlineLevel=9
+      -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
+      -XX:Tier4BackEdgeThreshold=400000 -XX:+UnlockExperimentalVMOptions -XX:+UnlockDiagnosticVMOptions
+      -XX:G1ExpandByPercentOfAvailable=0 -XX:ArchiveRelocationMode=0 -XX:C1InlineStackLimit=10</test.launcher>
     <!--
       Whether the tests of a module run at the same time, as many as there are processors. For modules whose tests take
       minutes.

@@ -375,7 +375,7 @@
                   same jars
                 -->
                 <checksum algorithm="SHA-256" totalproperty="kvorum.build">
-                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar,lib/hot-methods"/>
+                  <fileset dir="${kvorum.home}" includes="bundle/*.jar,platform/*.jar,lib/org.*.jar,lib/ctl/*.jar"/>
                 </checksum>
                 <delete>
                   <fileset dir="${kvorum.home}" includes="**/*.SHA-256"/>

@@ -22,22 +22,44 @@ create_classes() {
     rehearse -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$scratch/archive"
 }
 
-# The cache contains no machine code, because it may be used on another processor.
-trained_options='-XX:+UseCompactObjectHeaders -XX:-AOTAdapterCaching -XX:-AOTStubCaching'
+# Smaller objects. The cache and the member must agree on this.
+headers=-XX:+UseCompactObjectHeaders
 
-# The cache lists all methods that were compiled in its training. So the training compiles the hot methods after a few
-# calls, and the arithmetic of TLS. It collects no profiles (tier 2), because its requests are not those of real
-# clients.
-# Netty encrypts a test key in memory, which takes the interpreter many seconds with the usual number of iterations.
-# shellcheck disable=SC2086 # options are words
+# A rehearsal that sends each common request $1 times. It collects no profiles (tier 2), because its requests are not
+# those of real clients. Netty encrypts a test key in memory, which takes many seconds with the usual iterations.
+train() {
+    times=$1
+    shift
+    rehearse "-Dkvorum.rehearsal.times=$times" "$headers" -XX:TieredStopAtLevel=2 -XX:-BackgroundCompilation \
+        -XX:CompileCommand=quiet -Dkeystore.pkcs12.keyPbeIterationCount=1 \
+        "-Xlog:class+init:file=\"$scratch/initialized\":none:filecount=0" "$@" && rm -rf "${scratch:?}"/*/
+}
+
+# Lists the hot methods: those with 256 calls during common requests, or 4,096 during a start. The JVM prints an event
+# for each 128th call of a compiled method, so it omits a method that is inlined in all its callers. The cache cannot
+# list the classes of lambdas, so these are not compiled here, and the methods that they call are listed. The JVM
+# refuses to read the names of methods that are named like its commands.
+find_hot_methods() {
+    train 300 -XX:Tier3InvocationThreshold=64 -XX:Tier0InvokeNotifyFreqLog=6 -XX:Tier2InvokeNotifyFreqLog=7 \
+        -XX:+PrintTieredEvents '-XX:CompileCommand=exclude,*$$Lambda*.*' || return
+    awk 'BEGIN { weight = 1 } /common requests begin/ { weight = 16 } /common requests end/ { weight = 0 }
+        $2 == "[call" && $3 == "level=2" && $4 ~ /^\[[^ "]*\)[^ "]*\]$/ { events[$4] += weight }
+        END { for (method in events) if (events[method] >= 32) print method }' "$cache/$kind.log" |
+        grep -Ev '/0x|^\[org\.kvorum\.launcher|\.(bool|exclude|inline|log|option|print)\(' |
+        sed -E 's,^\[(.*)\]$,\1,; s,\.,/,g; s,/([^/(]*\(),.\1,' | sort >"$cache/hot-methods"
+    [ -s "$cache/hot-methods" ] || { echo 'found no hot methods; this needs awk' >"$cache/$kind.log" && false; }
+}
+
+# The cache lists all methods that its training has compiled: the hot ones, and the arithmetic of TLS. It contains no
+# machine code, because it may be used on another processor.
 create_trained() {
+    find_hot_methods || return
     printf '%s\n' 'sun/security/util/math/*.*' 'java/lang/Math.*High' |
-        cat - "$home/lib/hot-methods" | sed '/^#/d; s/^/compileonly /' >"$scratch/commands"
-    rehearse -Dkvorum.training=true -XX:TieredStopAtLevel=2 -XX:-BackgroundCompilation -XX:Tier3InvocationThreshold=16 \
-        -XX:Tier0InvokeNotifyFreqLog=4 -XX:CompileCommand=quiet "-XX:CompileCommandFile=$scratch/commands" \
-        -Dkeystore.pkcs12.keyPbeIterationCount=1 "-Xlog:class+init:file=\"$scratch/initialized\":none:filecount=0" \
-        $trained_options -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/training" || return
-    rehearse $trained_options -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/training" "-XX:AOTCache=$scratch/archive" &&
+        cat - "$cache/hot-methods" | sed 's/^/compileonly /' >"$scratch/commands"
+    train 40 -XX:Tier3InvocationThreshold=16 -XX:Tier0InvokeNotifyFreqLog=4 "-XX:CompileCommandFile=$scratch/commands" \
+        -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/training" || return
+    rehearse "$headers" -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
+        -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/training" "-XX:AOTCache=$scratch/archive" &&
         mv -f "$scratch/early-classes" "$cache/early-classes"
 }
 
@@ -96,15 +118,17 @@ if suits_trained; then
     if [ -r "$home/lib/trained/${cache##*/}/trained.archive" ]; then
         trained=$home/lib/trained/${cache##*/}
     else
-        [ "$KVORUM_ARCHIVE" != only ] || provide trained 'preparing fast starts, which takes up to a minute'
+        [ "$KVORUM_ARCHIVE" != only ] || provide trained 'preparing fast starts, which takes about a minute'
         ! has trained || trained=$cache
     fi
 fi
 if [ -n "$trained" ]; then
     archive_option=-XX:AOTCache=$trained/trained.archive
-    options="$options $trained_options -XX:+AOTCompileEagerly -XX:Tier0ProfileDelayFactor=1
- -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=8000
- -XX:Tier2ProfileDelayFactor=1 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18"
+    add "$headers"
+    add -XX:+AOTCompileEagerly            # the listed methods are compiled without waiting for their calls
+    add -XX:Tier3InvocationThreshold=1000 # less code of the framework is compiled
+    # profiling begins after 32,768 calls: not in the first seconds, but before the callers are optimized
+    add -XX:Tier2ProfileDelayFactor=1 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18
 else
     provide classes 'preparing the first start, which takes some seconds longer than the next ones'
     ! has classes || archive_option=-XX:SharedArchiveFile=$cache/classes.archive

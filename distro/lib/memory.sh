@@ -32,11 +32,11 @@ fi
 
 # Half is for the heap and an eighth for connection buffers; the rest is for the JVM itself and the file cache. The log
 # and the engine get another 128 MiB for buffers, so that clients cannot use up the memory for disk writes. The heap has
-# at most 31 GiB, because a larger one needs longer references.
+# at most 31 GiB, because a larger one needs longer references. A thread keeps no large buffer of the JDK.
 memory_options='-XX:MaxRAMPercentage=50'
 if [ "$memory_kib" -gt 0 ]; then
     [ "$memory_kib" -le 65011712 ] || memory_kib=65011712
-    memory_options="-XX:MaxRAM=${memory_kib}k -XX:MaxRAMPercentage=50 -XX:MaxDirectMemorySize=$((memory_kib / 8 + 131072))k
+    memory_options="$memory_options -XX:MaxRAM=${memory_kib}k -XX:MaxDirectMemorySize=$((memory_kib / 8 + 131072))k
  -Dio.netty.maxDirectMemory=$((memory_kib / 8 * 1024)) -Djdk.nio.maxCachedBufferSize=1048576"
 fi
 

@@ -45,7 +45,7 @@ public final class Main {
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.rehearsal");
         if (scratch != null) {
-            var rehearsal = new Rehearsal(Path.of(scratch), Boolean.getBoolean("kvorum.training"));
+            var rehearsal = new Rehearsal(Path.of(scratch), Integer.getInteger("kvorum.rehearsal.times", 1));
             rehearsal.watch();
             start(reader, reader.read(rehearsal.arguments(), Map.of()), rehearsal);
         } else {

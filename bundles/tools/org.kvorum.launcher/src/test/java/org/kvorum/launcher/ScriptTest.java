@@ -51,7 +51,7 @@ class ScriptTest {
                 SCRIPT.resolveSibling("kvorumctl"),
                 bin.resolve("kvorumctl"),
                 java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
-        for (var part : List.of("archive.sh", "hot-methods", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
+        for (var part : List.of("archive.sh", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
         Files.createSymbolicLink(home.resolve("etcd"), bin.resolve("kvorum"));
@@ -90,7 +90,7 @@ class ScriptTest {
         var inPom =
                 Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
         var inScript = Files.readString(top.resolve("distro/bin/kvorum"))
-                .replaceAll("(?s)^.*\\$memory_options|-XX:TrimNativeHeap.*", "");
+                .replaceAll("(?s)^.*ScriptTest compares|\nfi\n.*", "");
 
         assertThat(option.matcher(inPom).results().map(MatchResult::group))
                 .isNotEmpty()
@@ -180,6 +180,13 @@ class ScriptTest {
                 for argument; do
                     case $argument in
                     -Dkvorum.rehearsal=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
+                    -XX:+PrintTieredEvents)
+                        call() { for n in $(seq "$1"); do echo "0.1: [call level=2 [$2] @-1 queues=0,0]"; done; }
+                        call 32 'a.Start.often()V'; call 31 'a.Start.rarely()V'
+                        echo '{"msg":"common requests begin"}'
+                        call 2 'a.Put.often(La/Key;)[B'; call 1 'a.Put.rarely()V'; call 2 'a.Put.log()V'
+                        echo '{"msg":"common requests end"}'
+                        call 99 'a.Stop.often()V' ;;
                     esac
                     echo "$argument"
                 done""");
@@ -192,6 +199,7 @@ class ScriptTest {
 
         variables.put("KVORUM_ARCHIVE", "only");
         assertThat(run(variables).out()).isEmpty();
+        assertThat(cache.resolve("test-25/hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
         variables.put("KVORUM_ARCHIVE", "");
         assertThat(run(variables).out()).contains("-XX:AOTCache=" + cache).doesNotContain("SharedArchiveFile");
 

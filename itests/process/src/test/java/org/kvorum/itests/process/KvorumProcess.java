@@ -45,6 +45,10 @@ final class KvorumProcess implements AutoCloseable {
         return directory.resolve("data");
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Returns the process' standard error since its last start. */
     List<String> log() {
         return process.log();

@@ -28,6 +28,8 @@ class TrainedStartTest {
      */
     private static final double MISSING_PART_MAX = 0.1;
 
+    private static final String TRAINED = "-Dkvorum.trained=";
+
     @TempDir
     private Path directory;
 
@@ -36,16 +38,16 @@ class TrainedStartTest {
         var compilations = directory.resolve("compilations");
         try (var member = startWith("-Xlog:jit+compilation=debug:file=" + compilations)) {
             assumeTrained(member);
-            var hot = hotMethods();
+            var hot = hotMethods(member);
             int allowed = (int) (MISSING_PART_MAX * hot.size());
             long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
             while (missing(hot, compilations).size() > allowed && System.nanoTime() < deadline) {
                 KvorumProcess.pause(Duration.ofMillis(200));
             }
 
-            assertThat(hot).hasSizeGreaterThan(100);
+            assertThat(hot).hasSizeGreaterThan(300).anyMatch(method -> method.endsWith("KvService::range"));
             assertThat(missing(hot, compilations))
-                    .as("methods that were not compiled; if they no longer exist, run itests/bench/hot-methods")
+                    .as("hot methods that were not compiled")
                     .hasSizeLessThanOrEqualTo(allowed);
             assertThat(member.log()).noneMatch(line -> line.contains("could not prepare"));
         }
@@ -112,10 +114,14 @@ class TrainedStartTest {
     }
 
     /** Returns the hot methods of this project, with their names as in the JVM's log. */
-    private static List<String> hotMethods() throws IOException {
-        // Surefire runs the tests of a module in the module's directory.
-        return Files.readAllLines(Path.of("../../distro/lib/hot-methods")).stream()
-                .filter(line -> line.startsWith("org/kvorum/") && !line.contains("*"))
+    private static List<String> hotMethods(KvorumProcess member) throws IOException {
+        var cache = Stream.of(ProcessHandle.of(member.pid()).orElseThrow().info().arguments().orElseThrow())
+                .filter(argument -> argument.startsWith(TRAINED))
+                .findFirst()
+                .orElseThrow()
+                .substring(TRAINED.length());
+        return Files.readAllLines(Path.of(cache, "hot-methods")).stream()
+                .filter(line -> line.startsWith("org/kvorum/"))
                 .map(line ->
                         line.substring(0, line.indexOf('(')).replace(".", "::").replace('/', '.'))
                 .toList();

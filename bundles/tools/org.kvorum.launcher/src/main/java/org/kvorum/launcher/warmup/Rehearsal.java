@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * A trial run from which the JDK learns what a member needs: members in an empty folder serve requests of each common
  * kind, and the process exits. {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
  *
- * <p>The first start waits for a short rehearsal with a single member. A training also has clusters, because it must
- * call the methods in {@code lib/hot-methods}. It writes the {@link EarlyClasses}.
+ * <p>The first start waits for a short rehearsal with a single member. A training also has clusters and repeats the
+ * common requests, because the script finds the hot methods by their calls. It writes the {@link EarlyClasses}.
  */
 public final class Rehearsal implements LifecycleListener {
     /**
@@ -40,18 +40,21 @@ public final class Rehearsal implements LifecycleListener {
 
     private static final String SINGLE = "single";
 
-    /** How often a training repeats its requests: the keys should fill several pages of the storage engine. */
-    private static final int TRAINING_TIMES = 40;
-
     private final Path folder;
+    private final int times;
     private final boolean training;
     private final Set<Integer> ports = new HashSet<>();
     private final URI singleUrl;
 
-    /** Creates a rehearsal that has all its files in a folder. */
-    public Rehearsal(Path folder, boolean training) throws IOException {
+    /**
+     * Creates a rehearsal that has all its files in a folder.
+     *
+     * @param times how often each common request is sent; more than once makes this a training
+     */
+    public Rehearsal(Path folder, int times) throws IOException {
         this.folder = folder;
-        this.training = training;
+        this.times = times;
+        this.training = times > 1;
         this.singleUrl = freeUrl("http");
     }
 
@@ -144,7 +147,7 @@ public final class Rehearsal implements LifecycleListener {
     private RehearsalClient client(BundleContext context, String member, URI url) throws InterruptedException {
         // Send nothing before the member listens: another server may have taken the port.
         Readiness.await(context, member);
-        return new RehearsalClient(url, training ? TRAINING_TIMES : 1).whenReady();
+        return new RehearsalClient(url, times).whenReady();
     }
 
     /** Sends requests to a leader and to a follower. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher.warmup;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -23,6 +25,7 @@ import org.kvorum.text.HostPort;
  * @param times how often requests are repeated
  */
 record RehearsalClient(URI url, int times) {
+    private static final Logger LOG = LoggerFactory.getLogger(RehearsalClient.class);
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
     private static final long LEASE = 1;
     private static final long RETRY_MILLIS = 50;
@@ -42,20 +45,17 @@ record RehearsalClient(URI url, int times) {
     /** Writes keys and reads them again. */
     void putAndGet() throws IOException {
         try (var calls = new GrpcCalls(connect())) {
-            for (int i = 0; i < times; i++) {
-
+            repeat(i -> {
                 calls.call("KV/Put", keyed(i).bytes(2, VALUE));
                 calls.call("KV/Range", keyed(i));
-            }
+            });
         }
     }
 
     /** Reads keys. After a restart, they come from the storage engine. */
     void get() throws IOException {
         try (var calls = new GrpcCalls(connect())) {
-            for (int i = 0; i < times; i++) {
-                calls.call("KV/Range", keyed(i));
-            }
+            repeat(i -> calls.call("KV/Range", keyed(i)));
         }
     }
 
@@ -67,16 +67,29 @@ record RehearsalClient(URI url, int times) {
                     message().bytes(1, allKeys().bool(6, true).toBytes()));
             calls.call("Lease/LeaseGrant", message().varint(1, 600).varint(2, LEASE));
             int keepAlive = calls.open("Lease/LeaseKeepAlive");
-            for (int i = 0; i < times; i++) {
+            repeat(i -> {
                 calls.call("KV/Txn", update(i / 4));
                 calls.ask(keepAlive, message().varint(1, LEASE));
-            }
+            });
             calls.call("KV/Range", allKeys());
             calls.call("KV/DeleteRange", keyed(0));
             calls.call("Lease/LeaseRevoke", message().varint(1, LEASE));
             calls.call("Maintenance/Status", message());
             calls.call("Cluster/MemberList", message());
         }
+    }
+
+    private interface Requests {
+        void send(int round) throws IOException;
+    }
+
+    /** {@code lib/archive.sh} counts the calls of methods between these two log lines. */
+    private void repeat(Requests requests) throws IOException {
+        LOG.info("common requests begin");
+        for (int round = 0; round < times; round++) {
+            requests.send(round);
+        }
+        LOG.info("common requests end");
     }
 
     /** Returns a transaction that writes a key if its revision is greater than 0, and reads it otherwise. */
