@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # For bin/kvorum. Sets memory_options, the Java options that limit memory by the size of the machine or container, and
-# last_words, a command that logs an error when the heap is full. docs/internals/decisions/0003-garbage-collector.md has
+# on_full_heap, a command that logs an error when the heap is full. docs/internals/decisions/0003-garbage-collector.md has
 # the reasons.
 
 # The memory of the machine in KiB, or the lowest limit of the process's control group and its parents (cgroup v2 or
@@ -42,5 +42,5 @@ fi
 
 # The JVM runs this command when the heap is full, and then exits. A semicolon would end the command; %% is a percent
 # sign.
-last_words='{"level":"fatal","ts":"'\''$(date -u +%%Y-%%m-%%dT%%H:%%M:%%SZ)'\''","caller":"bin/kvorum","msg":"out of memory: the heap is full, the member stops"'
-last_words="echo '$last_words"',"hint":"start it with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, or give its machine or container more memory"}'\'' >&2'
+on_full_heap='{"level":"fatal","ts":"'\''$(date -u +%%Y-%%m-%%dT%%H:%%M:%%SZ)'\''","caller":"bin/kvorum","msg":"out of memory: the heap is full, the member stops"'
+on_full_heap="echo '$on_full_heap"',"hint":"start it with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, or give its machine or container more memory"}'\'' >&2'

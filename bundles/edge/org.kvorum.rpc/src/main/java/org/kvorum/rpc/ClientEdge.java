@@ -2,6 +2,7 @@
 package org.kvorum.rpc;
 
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,8 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.rpc.ClientEdgeFactory;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
@@ -18,6 +21,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.Binding;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.HttpServer;
+import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.grpc.GrpcMethods;
 import org.kvorum.http.grpc.LongAnswers;
 import org.kvorum.http.grpc.Mounts;
@@ -68,22 +72,26 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
      */
     ClientEdge(
             Member member,
-            EdgeSettings settings,
+            MemberSettings settings,
             Environment environment,
             Metrics metrics,
             Exposition exposition,
             Mounts mounts,
             PageMounts pages,
             EventLoops loops) {
+        var options = ClientPortOptions.of(settings);
+        int messageBytesMax = options.limits().messageBytesMax();
         this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
-        this.profiles = settings.profiles() ? new Profiles(environment) : null;
+        this.profiles = settings.get(Setting.ENABLE_PPROF) ? new Profiles(environment) : null;
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
         this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
-        this.slowCalls = new SlowCalls(settings.warningDuration(), environment.clock(), environment.ticker());
-        this.gate = new MemberGate(member, metrics, slowCalls, loop, settings.electionTimeout());
+        this.slowCalls = new SlowCalls(
+                settings.get(Setting.WARNING_UNARY_REQUEST_DURATION), environment.clock(), environment.ticker());
+        this.gate = new MemberGate(
+                member, metrics, slowCalls, loop, Duration.ofMillis(settings.get(Setting.ELECTION_TIMEOUT)));
         this.methods = new GrpcMethods(mounts, gate, longAnswers, environment.ticker());
         this.localChannel = new LocalChannel(methods);
-        if (settings.timesCalls()) {
+        if (settings.get(Setting.METRICS).equals("extensive")) {
             mounts.timeCalls();
         }
         services(member, settings, environment, metrics).forEach(mounts::mount);
@@ -91,18 +99,17 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 member,
                 metrics,
                 exposition,
-                () -> new Gateway(
-                        mounts, gate, longAnswers, settings.server().limits().messageBytesMax()),
+                () -> new Gateway(mounts, gate, longAnswers, messageBytesMax),
                 new HttpEndpoints.Options(
-                        settings.gateway(),
-                        settings.cors(),
-                        settings.hostWhitelist(),
-                        settings.server().security().clientCertificates(),
+                        settings.get(Setting.ENABLE_GRPC_GATEWAY),
+                        settings.get(Setting.CORS),
+                        settings.get(Setting.HOST_WHITELIST),
+                        options.security().clientCertificates(),
                         pages,
                         profiles,
                         scrapes));
         try {
-            this.server = new HttpServer(bindings(settings, http), settings.server(), environment, metrics, loops);
+            this.server = new HttpServer(bindings(settings, http), options, environment, metrics, loops);
         } catch (RuntimeException e) {
             endCalls();
             closeThreads();
@@ -117,16 +124,29 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);
     }
 
-    private List<Binding> bindings(EdgeSettings settings, HttpEndpoints http) {
-        HttpRouter besideGrpc = settings.clientHttpUrls().isEmpty() ? http::forClients : HttpEndpoints::none;
+    private List<Binding> bindings(MemberSettings settings, HttpEndpoints http) {
+        HttpRouter besideGrpc =
+                settings.get(Setting.LISTEN_CLIENT_HTTP_URLS).isEmpty() ? http::forClients : HttpEndpoints::none;
         return List.of(
-                new Binding(settings.clientUrls(), methods, besideGrpc, Origin.CLIENT),
-                new Binding(settings.clientHttpUrls(), null, http::forClients, Origin.CLIENT),
-                new Binding(settings.metricsUrls(), null, http::forMetrics, Origin.OPERATION));
+                new Binding(
+                        ClientPortOptions.urls(settings, Setting.LISTEN_CLIENT_URLS),
+                        methods,
+                        besideGrpc,
+                        Origin.CLIENT),
+                new Binding(
+                        ClientPortOptions.urls(settings, Setting.LISTEN_CLIENT_HTTP_URLS),
+                        null,
+                        http::forClients,
+                        Origin.CLIENT),
+                new Binding(
+                        ClientPortOptions.urls(settings, Setting.LISTEN_METRICS_URLS),
+                        null,
+                        http::forMetrics,
+                        Origin.OPERATION));
     }
 
-    private static void logServed(HttpServer.Listener listener, EdgeSettings settings) {
-        var withGrpc = settings.clientHttpUrls().isEmpty() ? "grpc+http" : "grpc";
+    private static void logServed(HttpServer.Listener listener, MemberSettings settings) {
+        var withGrpc = settings.get(Setting.LISTEN_CLIENT_HTTP_URLS).isEmpty() ? "grpc+http" : "grpc";
         var traffic = listener.binding().calls() == null ? "http" : withGrpc;
         LOG.info("ready to serve client requests");
         for (var address : listener.addresses()) {
@@ -161,8 +181,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     }
 
     /** Applies the settings that can change at run time. */
-    void reconfigure(EdgeSettings settings) {
-        slowCalls.threshold(settings.warningDuration());
+    void reconfigure(MemberSettings settings) {
+        slowCalls.threshold(settings.get(Setting.WARNING_UNARY_REQUEST_DURATION));
     }
 
     @Override
@@ -187,9 +207,13 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         scrapes.close();
     }
 
-    private List<RpcService> services(Member member, EdgeSettings settings, Environment environment, Metrics metrics) {
+    private List<RpcService> services(
+            Member member, MemberSettings settings, Environment environment, Metrics metrics) {
+        int txnOpsMax = (int) Math.min(settings.get(Setting.MAX_TXN_OPS), Integer.MAX_VALUE);
+        int requestBytesMax =
+                GrpcLimits.withOverhead(settings.get(Setting.MAX_REQUEST_BYTES)) - GrpcLimits.OVERHEAD_BYTES;
         return List.of(
-                new KvService(member, settings.txnOpsMax(), settings.requestBytesMax(), environment.failPoints()),
+                new KvService(member, txnOpsMax, requestBytesMax, environment.failPoints()),
                 new WatchService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),

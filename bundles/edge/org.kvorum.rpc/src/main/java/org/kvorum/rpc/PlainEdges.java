@@ -22,11 +22,10 @@ public final class PlainEdges implements ClientEdgeFactory {
     @Override
     public Edge open(
             Member member,
-            MemberSettings config,
+            MemberSettings settings,
             Environment environment,
             Telemetry telemetry,
             List<RpcServiceFactory> further) {
-        var settings = EdgeSettings.of(config);
         var mounts = new Mounts(telemetry.metrics(), ClientEdge.TRAFFIC_PREFIX);
         further.stream()
                 .flatMap(factory -> factory.create(member, environment).stream())

@@ -107,7 +107,7 @@ final class ServedMember implements AutoCloseable {
         try {
             var opened = new ClientEdge(
                     member,
-                    EdgeSettings.of(definition.current()),
+                    definition.current(),
                     environment,
                     metrics,
                     accept -> exposition
@@ -120,7 +120,7 @@ final class ServedMember implements AutoCloseable {
             synchronized (this) {
                 edge = opened;
                 // The settings may have changed while the edge was being opened, and there is no other notification.
-                opened.reconfigure(EdgeSettings.of(definition.current()));
+                opened.reconfigure(definition.current());
             }
             var properties = FrameworkUtil.asDictionary(Map.of(Member.NAME, name));
             var unused = opened.ready()
@@ -145,7 +145,7 @@ final class ServedMember implements AutoCloseable {
 
     private synchronized void changed(@Nullable MemberDefinition now) {
         if (edge != null && now != null) {
-            edge.reconfigure(EdgeSettings.of(now.current()));
+            edge.reconfigure(now.current());
         }
     }
 

@@ -36,8 +36,7 @@ final class EdgeFixture implements AutoCloseable {
 
     EdgeFixture(FakeMember member, Map<String, String> settings, TestEnvironment environment) {
         this.member = member;
-        this.edge = new ClientEdge(
-                member, EdgeSettings.of(config(settings)), environment, metrics, metrics, mounts, pages, loops);
+        this.edge = new ClientEdge(member, config(settings), environment, metrics, metrics, mounts, pages, loops);
         this.port = edge.addresses().get(0) instanceof InetSocketAddress inet ? inet.getPort() : 0;
         this.channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
                 .usePlaintext()

@@ -61,7 +61,8 @@ final class ClusterAssembly {
         this.runtime = runtime;
         isLeader = () -> consensus.view().leader() == id;
 
-        var guard = new QuorumGuard(options.strictReconfigCheck(), id, membership, peers::activeSinceNanos, ticker);
+        var guard = new QuorumGuard(
+                options.get(Setting.STRICT_RECONFIG_CHECK), id, membership, peers::activeSinceNanos, ticker);
         reconfiguration = new Reconfiguration(
                 membership,
                 parts.memberships(),
@@ -115,7 +116,8 @@ final class ClusterAssembly {
                 own, membership, peers::client, member -> proposer.raiseAlarm(member, Alarms.CORRUPT));
         Supplier<CompletableFuture<ApplyResult>> publication = () -> {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);
-            return proposer.propose(new ClusterMemberAttrSet(id, options.name(), options.advertisedClientUrls()));
+            return proposer.propose(
+                    new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS)));
         };
         joining = new Joining(options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
     }
@@ -129,12 +131,12 @@ final class ClusterAssembly {
         BooleanSupplier closed = runtime.lifecycle()::isClosed;
         joining.advanceElection();
         versions.start();
-        downgrades.endWhenReached(loop, options.downgradeCheckInterval(), isLeader, memberVersions, closed);
-        corruptionChecks.compareRegularly(loop, options.config().get(Setting.CORRUPT_CHECK_TIME));
+        downgrades.endWhenReached(loop, options.get(Setting.DOWNGRADE_CHECK_TIME), isLeader, memberVersions, closed);
+        corruptionChecks.compareRegularly(loop, options.get(Setting.CORRUPT_CHECK_TIME));
         if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {
-            corruptionChecks.compareCompactionsRegularly(loop, options.config().get(Setting.COMPACT_HASH_CHECK_TIME));
+            corruptionChecks.compareCompactionsRegularly(loop, options.get(Setting.COMPACT_HASH_CHECK_TIME));
         }
-        if (options.autoPromoteLearners()) {
+        if (options.get(Setting.AUTO_PROMOTE_LEARNERS)) {
             promotion.promoteAutomatically(closed);
         }
         return joining.publish();
@@ -146,7 +148,7 @@ final class ClusterAssembly {
      */
     private static ReleaseVersion maxClusterVersion(ServerSettings options, MemberData data) {
         var highest = options.maxClusterVersion();
-        if (!data.ofEtcd() || !options.config().get(Setting.MAX_CLUSTER_VERSION).isEmpty()) {
+        if (!data.ofEtcd() || !options.get(Setting.MAX_CLUSTER_VERSION).isEmpty()) {
             return highest;
         }
         // A database without a version may be that of any etcd.

@@ -139,7 +139,7 @@ final class MemberAssembly {
         try {
             return parts.transports()
                     .securedBy(options.config())
-                    .listen(options.config().get(Setting.LISTEN_PEER_URLS), parts.environment());
+                    .listen(options.get(Setting.LISTEN_PEER_URLS), parts.environment());
         } catch (IOException e) {
             throw new StartException("cannot listen at --listen-peer-urls: " + e.getMessage(), e);
         }

@@ -86,7 +86,7 @@ final class RaftAssembly {
     private static Raft newRaft(ServerSettings options, Environment environment, MemberData data) {
         var config = RaftConfig.of(data.memberId(), environment.random())
                 .withTicks(Math.max(ELECTION_TICKS_MIN, options.electionTicks()), 1)
-                .withElections(options.config().get(Setting.PRE_VOTE), true)
+                .withElections(options.get(Setting.PRE_VOTE), true)
                 .withApplied(data.backend().consistentIndex());
         var flow = config.flow();
         // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.

@@ -89,9 +89,9 @@ public final class RunningMember implements Member, AutoCloseable {
                 .log("starting raft member");
         int requestBytesMax =
                 options.requestBytesMax(parts.runtime.environment().memory());
-        if (requestBytesMax < options.config().get(Setting.MAX_REQUEST_BYTES)) {
+        if (requestBytesMax < options.get(Setting.MAX_REQUEST_BYTES)) {
             LOG.atWarn()
-                    .addKeyValue("max-request-bytes", options.config().get(Setting.MAX_REQUEST_BYTES))
+                    .addKeyValue("max-request-bytes", options.get(Setting.MAX_REQUEST_BYTES))
                     .addKeyValue("limit", requestBytesMax)
                     .log(
                             "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");

@@ -4,6 +4,7 @@ package org.kvorum.server;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.FeatureGate;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.Policy;
 import org.kvorum.api.storage.Backend;
@@ -71,7 +72,10 @@ final class StateAssembly {
                 .open(store, watchOptions, environment, runtime.loops().watch());
         quota = new Quota(backend, options::quotaBytes, new HeapUse(memory));
         times = new RequestTimes(
-                LoggerFactory.getLogger(RequestTimes.class), runtime.ticker(), options::warningApplyDuration, metrics);
+                LoggerFactory.getLogger(RequestTimes.class),
+                runtime.ticker(),
+                () -> options.get(Setting.WARNING_APPLY_DURATION),
+                metrics);
     }
 
     private static AuthStore openAuth(Parts parts, Backend backend, ServerSettings options) {

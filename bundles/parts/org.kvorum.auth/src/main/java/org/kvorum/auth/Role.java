@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.proto.authpb.Role.NAME_FIELD_NUMBER;
-import static org.kvorum.proto.authpb.Role.KEYPERMISSION_FIELD_NUMBER;
 import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.proto.authpb.Role.KEYPERMISSION_FIELD_NUMBER;
+import static org.kvorum.proto.authpb.Role.NAME_FIELD_NUMBER;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.proto.authpb.User.ROLES_FIELD_NUMBER;
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.proto.authpb.User.NAME_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.OPTIONS_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.PASSWORD_FIELD_NUMBER;
-import org.kvorum.proto.authpb.UserAddOptions;
-import static org.kvorum.proto.authpb.User.NAME_FIELD_NUMBER;
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.proto.authpb.User.ROLES_FIELD_NUMBER;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.authpb.UserAddOptions;
 
 /**
  * A user ({@code authpb.User}).
@@ -47,13 +47,17 @@ record User(String name, Bytes password, boolean noPassword, List<String> roles)
                 default -> in.skip();
             }
         }
-        return new User(name, password, WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0, roles);
+        return new User(
+                name, password, WireReader.findNumber(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, options) != 0, roles);
     }
 
     Bytes encode() {
         var out = new WireWriter(128).string(NAME_FIELD_NUMBER, name).bytes(PASSWORD_FIELD_NUMBER, password);
         roles.forEach(role -> out.bytesPresent(ROLES_FIELD_NUMBER, Bytes.utf8(role)));
-        return out.message(OPTIONS_FIELD_NUMBER, options -> options.bool(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, noPassword)).toBytes();
+        return out.message(
+                        OPTIONS_FIELD_NUMBER,
+                        options -> options.bool(UserAddOptions.NO_PASSWORD_FIELD_NUMBER, noPassword))
+                .toBytes();
     }
 
     User withPassword(Bytes changed) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lease;
 
-import org.kvorum.proto.leasepb.Lease;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.leasepb.Lease;
 
 /** A lease as stored in the backend ({@code leasepb.Lease}). */
 record LeaseRecord(long id, long ttlSeconds, long remainingSeconds) {

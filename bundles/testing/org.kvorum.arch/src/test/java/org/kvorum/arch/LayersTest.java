@@ -88,9 +88,12 @@ final class LayersTest {
         var sources = Bundle.named("org.kvorum.http").sources();
         assertThat(sources).isNotEmpty();
         for (var source : sources) {
-            assertThat(source.packagesUsed()).as("%s", source.path()).noneMatch(used -> ofEtcd.stream().anyMatch(used::startsWith));
+            assertThat(source.packagesUsed()).as("%s", source.path()).noneMatch(used -> ofEtcd.stream()
+                    .anyMatch(used::startsWith));
             // also in texts and comments
-            assertThat(Files.readString(source.path())).doesNotContainIgnoringCase("etcd").doesNotContain("ErrorCode");
+            assertThat(Files.readString(source.path()))
+                    .doesNotContainIgnoringCase("etcd")
+                    .doesNotContain("ErrorCode");
         }
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.embed;
 
-import org.kvorum.local.LocalServices;
-import org.kvorum.api.client.Client;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartMissingException;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
@@ -25,6 +24,7 @@ import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.rpc.ClientEdgeFactory;
 import org.kvorum.api.rpc.ClientEdgeFactory.Edge;
 import org.kvorum.api.rpc.RpcServiceFactory;
+import org.kvorum.local.LocalServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +38,7 @@ public final class KvorumServer implements AutoCloseable {
 
     private final KvorumConfig config;
     private final MemberSettings settings;
-    private final FoundParts parts;
+    private final ServiceLoaderParts parts;
     private final EventLoop loop;
     private final StartedMember started;
     private final CompletableFuture<KvorumServer> ready = new CompletableFuture<>();
@@ -51,7 +51,7 @@ public final class KvorumServer implements AutoCloseable {
     private volatile @Nullable Member member;
     private boolean ended;
 
-    private KvorumServer(KvorumConfig config, FoundParts parts) {
+    private KvorumServer(KvorumConfig config, ServiceLoaderParts parts) {
         this.config = config;
         this.parts = parts;
         this.settings = Settings.checked(config);
@@ -106,7 +106,7 @@ public final class KvorumServer implements AutoCloseable {
     public static KvorumServer launch(KvorumConfig config) {
         try {
             Libraries.check();
-            var parts = new FoundParts();
+            var parts = new ServiceLoaderParts();
             var server = new KvorumServer(Settings.completed(config), parts);
             server.serveWhenReady();
             return server.unlessRefused();

@@ -22,22 +22,22 @@ final class Settings {
 
     /** Returns the settings with the defaults of an embedded server, and with a port in each URL. */
     static KvorumConfig completed(KvorumConfig config) {
-        var ported = ported(
-                ported(
+        var withPorts = withFreePorts(
+                withFreePorts(
                                 config.orElse(Setting.LISTEN_CLIENT_URLS.flag(), "http://127.0.0.1:0"),
                                 Setting.LISTEN_CLIENT_URLS.flag())
                         .orElse(Setting.LISTEN_PEER_URLS.flag(), ""),
                 Setting.LISTEN_PEER_URLS.flag());
-        var clients = ported.flags().getOrDefault(Setting.LISTEN_CLIENT_URLS.flag(), "");
-        var peers = ported.flags().getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "");
-        var complete = ported.orElse(Setting.ADVERTISE_CLIENT_URLS.flag(), clients);
+        var clients = withPorts.flags().getOrDefault(Setting.LISTEN_CLIENT_URLS.flag(), "");
+        var peers = withPorts.flags().getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "");
+        var complete = withPorts.orElse(Setting.ADVERTISE_CLIENT_URLS.flag(), clients);
         return peers.isEmpty()
                 ? complete
-                : founding(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), peers));
+                : withInitialCluster(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), peers));
     }
 
     /** Makes the member found a cluster of its own if no other founders are configured. */
-    private static KvorumConfig founding(KvorumConfig config) {
+    private static KvorumConfig withInitialCluster(KvorumConfig config) {
         var flags = config.flags();
         if (flags.keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
             return config;
@@ -50,7 +50,7 @@ final class Settings {
                 Arrays.stream(urls).map(url -> name + "=" + url).collect(Collectors.joining(",")));
     }
 
-    private static KvorumConfig ported(KvorumConfig config, String flag) {
+    private static KvorumConfig withFreePorts(KvorumConfig config, String flag) {
         return config.flag(flag, FreePorts.chosen(config.flags().getOrDefault(flag, "")));
     }
 

@@ -115,7 +115,11 @@ class TrainedStartTest {
 
     /** Returns the hot methods of this project, with their names as in the JVM's log. */
     private static List<String> hotMethods(KvorumProcess member) throws IOException {
-        var cache = Stream.of(ProcessHandle.of(member.pid()).orElseThrow().info().arguments().orElseThrow())
+        var cache = Stream.of(ProcessHandle.of(member.pid())
+                        .orElseThrow()
+                        .info()
+                        .arguments()
+                        .orElseThrow())
                 .filter(argument -> argument.startsWith(TRAINED))
                 .findFirst()
                 .orElseThrow()

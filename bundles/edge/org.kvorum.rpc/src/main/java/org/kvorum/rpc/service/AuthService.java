@@ -1,17 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
-import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
-import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
-import org.kvorum.proto.etcdserverpb.AuthRoleGetRequest;
-import org.kvorum.proto.etcdserverpb.AuthStatusResponse;
-import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
-import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordRequest;
-import org.kvorum.proto.etcdserverpb.AuthUserGetRequest;
-import org.kvorum.proto.etcdserverpb.AuthRoleListResponse;
-import org.kvorum.proto.etcdserverpb.AuthUserListResponse;
-import org.kvorum.proto.etcdserverpb.AuthUserGetResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +22,17 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.RequestText;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleListResponse;
+import org.kvorum.proto.etcdserverpb.AuthStatusResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserGetRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserGetResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserListResponse;
+import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
+import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
 
 /** {@code etcdserverpb.Auth}. Passwords are hashed here and never reach the log. */
 public final class AuthService implements RpcService {
@@ -79,8 +79,11 @@ public final class AuthService implements RpcService {
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         Calls.answer(member.linearizableRead(), reply, read -> begin().bool(
-                        AuthStatusResponse.ENABLED_FIELD_NUMBER, member.users().auth().isEnabled())
-                .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, member.users().auth().revision())
+                        AuthStatusResponse.ENABLED_FIELD_NUMBER,
+                        member.users().auth().isEnabled())
+                .varint(
+                        AuthStatusResponse.AUTHREVISION_FIELD_NUMBER,
+                        member.users().auth().revision())
                 .toBytes());
     }
 
@@ -88,9 +91,12 @@ public final class AuthService implements RpcService {
         Calls.answer(
                 member.users()
                         .authenticate(
-                                WireReader.findText(AuthenticateRequest.NAME_FIELD_NUMBER, message), WireReader.findText(AuthenticateRequest.PASSWORD_FIELD_NUMBER, message), context.caller()),
+                                WireReader.findText(AuthenticateRequest.NAME_FIELD_NUMBER, message),
+                                WireReader.findText(AuthenticateRequest.PASSWORD_FIELD_NUMBER, message),
+                                context.caller()),
                 reply,
-                token -> begin().string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token).toBytes());
+                token -> begin().string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token)
+                        .toBytes());
     }
 
     // ------------------------------------------------------------ changes
@@ -152,12 +158,18 @@ public final class AuthService implements RpcService {
                 caller -> name.equals(caller.username()),
                 context,
                 reply,
-                () -> names(AuthUserGetResponse.ROLES_FIELD_NUMBER, found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
+                () -> names(
+                        AuthUserGetResponse.ROLES_FIELD_NUMBER,
+                        found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
     }
 
     private void users(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(AuthUserListResponse.USERS_FIELD_NUMBER, member.users().auth().users()));
+        read(
+                reply,
+                () -> names(
+                        AuthUserListResponse.USERS_FIELD_NUMBER,
+                        member.users().auth().users()));
     }
 
     /** Every user may see the permissions of its own roles. */
@@ -178,7 +190,11 @@ public final class AuthService implements RpcService {
 
     private void roles(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        read(reply, () -> names(AuthRoleListResponse.ROLES_FIELD_NUMBER, member.users().auth().roles()));
+        read(
+                reply,
+                () -> names(
+                        AuthRoleListResponse.ROLES_FIELD_NUMBER,
+                        member.users().auth().roles()));
     }
 
     @FunctionalInterface

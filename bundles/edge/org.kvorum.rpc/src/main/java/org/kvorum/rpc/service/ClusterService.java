@@ -1,23 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.proto.etcdserverpb.MemberAddResponse;
-import org.kvorum.proto.etcdserverpb.MemberUpdateRequest;
-import static org.kvorum.proto.etcdserverpb.Member.NAME_FIELD_NUMBER;
-import org.kvorum.proto.etcdserverpb.MemberRemoveRequest;
-import static org.kvorum.proto.etcdserverpb.Member.CLIENTURLS_FIELD_NUMBER;
-import org.kvorum.proto.etcdserverpb.MemberPromoteRequest;
-import static org.kvorum.proto.etcdserverpb.Member.ID_FIELD_NUMBER;
-import org.kvorum.proto.etcdserverpb.MemberListResponse;
-import org.kvorum.proto.etcdserverpb.MemberAddRequest;
-import static org.kvorum.proto.etcdserverpb.Member.PEERURLS_FIELD_NUMBER;
-import static org.kvorum.proto.etcdserverpb.Member.ISLEARNER_FIELD_NUMBER;
-import org.kvorum.proto.etcdserverpb.MemberListRequest;
-import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
-import org.kvorum.proto.etcdserverpb.MemberPromoteResponse;
-import org.kvorum.proto.etcdserverpb.MemberRemoveResponse;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.proto.etcdserverpb.Member.CLIENTURLS_FIELD_NUMBER;
+import static org.kvorum.proto.etcdserverpb.Member.ID_FIELD_NUMBER;
+import static org.kvorum.proto.etcdserverpb.Member.ISLEARNER_FIELD_NUMBER;
+import static org.kvorum.proto.etcdserverpb.Member.NAME_FIELD_NUMBER;
+import static org.kvorum.proto.etcdserverpb.Member.PEERURLS_FIELD_NUMBER;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +25,16 @@ import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.etcdserverpb.MemberAddRequest;
+import org.kvorum.proto.etcdserverpb.MemberAddResponse;
+import org.kvorum.proto.etcdserverpb.MemberListRequest;
+import org.kvorum.proto.etcdserverpb.MemberListResponse;
+import org.kvorum.proto.etcdserverpb.MemberPromoteRequest;
+import org.kvorum.proto.etcdserverpb.MemberPromoteResponse;
+import org.kvorum.proto.etcdserverpb.MemberRemoveRequest;
+import org.kvorum.proto.etcdserverpb.MemberRemoveResponse;
+import org.kvorum.proto.etcdserverpb.MemberUpdateRequest;
+import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
 
 /** {@code etcdserverpb.Cluster}. The headers of this service contain no revision. */
 public final class ClusterService implements RpcService {
@@ -81,14 +81,19 @@ public final class ClusterService implements RpcService {
                 () -> member.cluster().addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()),
                 change -> {
                     var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
-                    change.member().ifPresent(added -> out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
+                    change.member()
+                            .ifPresent(added ->
+                                    out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
                     return members(out, MemberAddResponse.MEMBERS_FIELD_NUMBER, change.members());
                 });
     }
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberRemoveRequest.ID_FIELD_NUMBER, message);
-        answer(reply, () -> member.cluster().removeMember(id, context.caller()), members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
+        answer(
+                reply,
+                () -> member.cluster().removeMember(id, context.caller()),
+                members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
     }
 
     /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
@@ -112,7 +117,10 @@ public final class ClusterService implements RpcService {
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberPromoteRequest.ID_FIELD_NUMBER, message);
-        answer(reply, () -> member.cluster().promoteMember(id, context.caller()), members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
+        answer(
+                reply,
+                () -> member.cluster().promoteMember(id, context.caller()),
+                members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
     }
 
     private void list(RpcContext context, Bytes message, UnaryReply reply) {
@@ -121,7 +129,8 @@ public final class ClusterService implements RpcService {
                 linearizable ? member.linearizableRead() : CompletableFuture.completedFuture(Boolean.TRUE);
         Calls.answer(caughtUp, reply, done -> {
             var members = member.cluster().members();
-            return members(headers.begin(0, members.size() * MEMBER_BYTES), MemberListResponse.MEMBERS_FIELD_NUMBER, members);
+            return members(
+                    headers.begin(0, members.size() * MEMBER_BYTES), MemberListResponse.MEMBERS_FIELD_NUMBER, members);
         });
     }
 

@@ -1,13 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
-import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
-import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
-import org.kvorum.proto.etcdserverpb.LeaseLeasesResponse;
-import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
-import org.kvorum.proto.etcdserverpb.LeaseStatus;
-import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.ArrayDeque;
@@ -33,6 +26,13 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
+import org.kvorum.proto.etcdserverpb.LeaseLeasesResponse;
+import org.kvorum.proto.etcdserverpb.LeaseStatus;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.sockets.Defects;
 
@@ -118,7 +118,9 @@ public final class LeaseService implements RpcService {
         Calls.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
             var out = headers.begin(member.keys().store().revision(), ids.size() * LEASE_BYTES);
             for (long id : ids) {
-                out.message(LeaseLeasesResponse.LEASES_FIELD_NUMBER, lease -> lease.varint(LeaseStatus.ID_FIELD_NUMBER, id));
+                out.message(
+                        LeaseLeasesResponse.LEASES_FIELD_NUMBER,
+                        lease -> lease.varint(LeaseStatus.ID_FIELD_NUMBER, id));
             }
             return out.toBytes();
         });

@@ -1,16 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.proto.etcdserverpb.DowngradeResponse;
-import org.kvorum.proto.etcdserverpb.StatusResponse;
-import org.kvorum.proto.etcdserverpb.DowngradeRequest;
-import org.kvorum.proto.etcdserverpb.AlarmResponse;
-import org.kvorum.proto.etcdserverpb.HashKVResponse;
-import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
-import org.kvorum.proto.etcdserverpb.AlarmMember;
-import org.kvorum.proto.etcdserverpb.DowngradeInfo;
-import org.kvorum.proto.etcdserverpb.HashKVRequest;
-import org.kvorum.proto.etcdserverpb.HashResponse;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
@@ -32,6 +22,16 @@ import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.proto.etcdserverpb.AlarmMember;
+import org.kvorum.proto.etcdserverpb.AlarmResponse;
+import org.kvorum.proto.etcdserverpb.DowngradeInfo;
+import org.kvorum.proto.etcdserverpb.DowngradeRequest;
+import org.kvorum.proto.etcdserverpb.DowngradeResponse;
+import org.kvorum.proto.etcdserverpb.HashKVRequest;
+import org.kvorum.proto.etcdserverpb.HashKVResponse;
+import org.kvorum.proto.etcdserverpb.HashResponse;
+import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
+import org.kvorum.proto.etcdserverpb.StatusResponse;
 
 /** {@code etcdserverpb.Maintenance}. */
 public final class MaintenanceService implements RpcService {
@@ -92,7 +92,10 @@ public final class MaintenanceService implements RpcService {
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
         Calls.answer(
-                member.maintenance().moveLeader(WireReader.findNumber(MoveLeaderRequest.TARGETID_FIELD_NUMBER, message), context.caller()),
+                member.maintenance()
+                        .moveLeader(
+                                WireReader.findNumber(MoveLeaderRequest.TARGETID_FIELD_NUMBER, message),
+                                context.caller()),
                 reply,
                 done -> Bytes.EMPTY);
     }
@@ -130,7 +133,9 @@ public final class MaintenanceService implements RpcService {
     private Bytes alarms(List<AlarmRequest> alarms, long revision) {
         var out = headers.begin(revision, alarms.size() * ALARM_BYTES + ALARM_BYTES);
         for (var alarm : alarms) {
-            out.message(AlarmResponse.ALARMS_FIELD_NUMBER, body -> body.varint(AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId()).varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm()));
+            out.message(AlarmResponse.ALARMS_FIELD_NUMBER, body -> body.varint(
+                            AlarmMember.MEMBERID_FIELD_NUMBER, alarm.memberId())
+                    .varint(AlarmMember.ALARM_FIELD_NUMBER, alarm.alarm()));
         }
         return out.toBytes();
     }
@@ -146,11 +151,15 @@ public final class MaintenanceService implements RpcService {
                 .varint(StatusResponse.RAFTTERM_FIELD_NUMBER, status.term())
                 .varint(StatusResponse.RAFTAPPLIEDINDEX_FIELD_NUMBER, status.appliedIndex());
         if (status.leader() == 0) {
-            out.string(StatusResponse.ERRORS_FIELD_NUMBER, RpcException.of(ErrorCode.NO_LEADER).text());
+            out.string(
+                    StatusResponse.ERRORS_FIELD_NUMBER,
+                    RpcException.of(ErrorCode.NO_LEADER).text());
         }
         member.fault().ifPresent(fault -> out.string(StatusResponse.ERRORS_FIELD_NUMBER, fault.reason()));
         for (var alarm : status.alarms()) {
-            out.string(StatusResponse.ERRORS_FIELD_NUMBER, "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
+            out.string(
+                    StatusResponse.ERRORS_FIELD_NUMBER,
+                    "memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarmName(alarm));
         }
         reply.send(out.varint(StatusResponse.DBSIZEINUSE_FIELD_NUMBER, status.dbSizeInUseBytes())
                 .bool(StatusResponse.ISLEARNER_FIELD_NUMBER, status.learner())
@@ -158,7 +167,9 @@ public final class MaintenanceService implements RpcService {
                 .varint(StatusResponse.DBSIZEQUOTA_FIELD_NUMBER, status.quotaBytes())
                 .message(StatusResponse.DOWNGRADEINFO_FIELD_NUMBER, downgrade -> {
                     var target = member.maintenance().downgradeTarget();
-                    downgrade.bool(DowngradeInfo.ENABLED_FIELD_NUMBER, !target.isEmpty()).string(DowngradeInfo.TARGETVERSION_FIELD_NUMBER, target);
+                    downgrade
+                            .bool(DowngradeInfo.ENABLED_FIELD_NUMBER, !target.isEmpty())
+                            .string(DowngradeInfo.TARGETVERSION_FIELD_NUMBER, target);
                 })
                 .toBytes());
     }

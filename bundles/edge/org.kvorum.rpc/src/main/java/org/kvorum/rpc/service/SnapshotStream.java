@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -16,6 +15,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import org.kvorum.sockets.Defects;
 
 /**

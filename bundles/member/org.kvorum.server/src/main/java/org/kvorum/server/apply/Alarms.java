@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
-import org.kvorum.proto.etcdserverpb.AlarmMember;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.proto.etcdserverpb.AlarmMember;
 
 /** The active alarms, in the alarm bucket. Changed on the apply loop, read on any thread. */
 public final class Alarms {

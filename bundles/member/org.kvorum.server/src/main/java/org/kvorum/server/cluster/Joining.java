@@ -74,7 +74,7 @@ public final class Joining {
      * need this.
      */
     public void advanceElection() {
-        if (options.config().get(Setting.INITIAL_ELECTION_TICK_ADVANCE)) {
+        if (options.get(Setting.INITIAL_ELECTION_TICK_ADVANCE)) {
             advanceElection(ticker.nanos() + ADVANCE_PERIOD.toNanos());
         }
     }

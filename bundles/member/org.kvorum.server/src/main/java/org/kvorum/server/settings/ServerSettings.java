@@ -3,7 +3,6 @@ package org.kvorum.server.settings;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
@@ -18,8 +17,8 @@ import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
 
 /**
- * The typed settings of a member, with defaults for zero and empty values. Some may change while the member runs, so
- * read them at each use. Thread-safe.
+ * The current settings of a member, and the values that are derived from them. Some may change while the member runs,
+ * so read them at each use. Thread-safe.
  */
 public final class ServerSettings {
     /**
@@ -66,8 +65,13 @@ public final class ServerSettings {
         return config;
     }
 
+    /** Returns the current value of a setting. */
+    public <T> T get(Setting<T> setting) {
+        return config.get(setting);
+    }
+
     public String name() {
-        return config.get(Setting.NAME);
+        return get(Setting.NAME);
     }
 
     public Path dataDirectory() {
@@ -84,7 +88,7 @@ public final class ServerSettings {
 
     /** Returns whether keys of the v2 store may be dropped. */
     public boolean dropsV2Keys() {
-        return config.get(Setting.V2_DEPRECATION).equals("write-only-skip-check");
+        return get(Setting.V2_DEPRECATION).equals("write-only-skip-check");
     }
 
     public Path snapDirectory() {
@@ -92,7 +96,7 @@ public final class ServerSettings {
     }
 
     public WalOptions wal() {
-        var path = config.get(Setting.WAL_DIR);
+        var path = get(Setting.WAL_DIR);
         return new WalOptions(
                 path.isEmpty() ? memberDirectory().resolve("wal") : Path.of(path),
                 snapDirectory(),
@@ -107,15 +111,15 @@ public final class ServerSettings {
      * are reduced.
      */
     private int count(Setting<Long> setting) {
-        return (int) Math.min(config.get(setting), Integer.MAX_VALUE);
+        return (int) Math.min(get(setting), Integer.MAX_VALUE);
     }
 
     public boolean fsync() {
-        return !config.get(Setting.UNSAFE_NO_FSYNC);
+        return !get(Setting.UNSAFE_NO_FSYNC);
     }
 
     public BackendOptions backend() {
-        var interval = config.get(Setting.BACKEND_BATCH_INTERVAL);
+        var interval = get(Setting.BACKEND_BATCH_INTERVAL);
         int limit = count(Setting.BACKEND_BATCH_LIMIT);
         return new BackendOptions(
                 interval.isZero() ? BackendOptions.DEFAULT.batchInterval() : interval,
@@ -124,7 +128,7 @@ public final class ServerSettings {
 
     public KvOptions store(MemoryBudget memory) {
         int limit = count(Setting.COMPACTION_BATCH_LIMIT);
-        var pause = config.get(Setting.COMPACTION_SLEEP_INTERVAL);
+        var pause = get(Setting.COMPACTION_SLEEP_INTERVAL);
         return new KvOptions(
                 limit <= 0 ? KvOptions.DEFAULT.compactionBatchLimit() : limit,
                 pause.isZero() ? KvOptions.DEFAULT.compactionSleepInterval() : pause,
@@ -136,18 +140,19 @@ public final class ServerSettings {
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */
     public AuthOptions auth() {
-        long cost = config.get(Setting.BCRYPT_COST);
-        return new AuthOptions(
-                config.get(Setting.AUTH_TOKEN), Duration.ofSeconds(config.get(Setting.AUTH_TOKEN_TTL)), (int)
-                        (BCRYPT_COST_MIN <= cost && cost <= BCRYPT_COST_MAX ? cost : Setting.BCRYPT_COST.byDefault()));
+        long cost = get(Setting.BCRYPT_COST);
+        if (cost < BCRYPT_COST_MIN || cost > BCRYPT_COST_MAX) {
+            cost = Setting.BCRYPT_COST.byDefault();
+        }
+        return new AuthOptions(get(Setting.AUTH_TOKEN), Duration.ofSeconds(get(Setting.AUTH_TOKEN_TTL)), (int) cost);
     }
 
     public Duration heartbeat() {
-        return Duration.ofMillis(config.get(Setting.HEARTBEAT_INTERVAL));
+        return Duration.ofMillis(get(Setting.HEARTBEAT_INTERVAL));
     }
 
     public Duration electionTimeout() {
-        return Duration.ofMillis(config.get(Setting.ELECTION_TIMEOUT));
+        return Duration.ofMillis(get(Setting.ELECTION_TIMEOUT));
     }
 
     /**
@@ -159,12 +164,12 @@ public final class ServerSettings {
     }
 
     public int electionTicks() {
-        return (int) (config.get(Setting.ELECTION_TIMEOUT) / config.get(Setting.HEARTBEAT_INTERVAL));
+        return (int) (get(Setting.ELECTION_TIMEOUT) / get(Setting.HEARTBEAT_INTERVAL));
     }
 
     /** Returns the timeout of a request: five seconds plus two election timeouts. */
     public Duration requestTimeout() {
-        return Duration.ofMillis(5_000 + 2 * config.get(Setting.ELECTION_TIMEOUT));
+        return Duration.ofMillis(5_000 + 2 * get(Setting.ELECTION_TIMEOUT));
     }
 
     /** Returns the shortest time to live of a lease: one and a half election timeouts, in whole seconds. */
@@ -174,16 +179,8 @@ public final class ServerSettings {
     }
 
     public Duration progressNotifyInterval() {
-        var interval = config.get(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
+        var interval = get(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL);
         return interval.isZero() ? Duration.ofMinutes(10) : interval;
-    }
-
-    public long snapshotCount() {
-        return config.get(Setting.SNAPSHOT_COUNT);
-    }
-
-    public long catchUpEntries() {
-        return config.get(Setting.SNAPSHOT_CATCHUP_ENTRIES);
     }
 
     /**
@@ -191,7 +188,7 @@ public final class ServerSettings {
      * again at each start.
      */
     public int requestBytesMax(MemoryBudget memory) {
-        return requestBytesMax(config.get(Setting.MAX_REQUEST_BYTES), memory.heapBytes());
+        return requestBytesMax(get(Setting.MAX_REQUEST_BYTES), memory.heapBytes());
     }
 
     public static int requestBytesMax(long configured, long heapBytes) {
@@ -200,12 +197,8 @@ public final class ServerSettings {
         return (int) Math.min(configured, Math.min(REQUEST_BYTES_MAX, bearable));
     }
 
-    public Duration warningApplyDuration() {
-        return config.get(Setting.WARNING_APPLY_DURATION);
-    }
-
     public long bootstrapDefragThresholdBytes() {
-        return config.get(Setting.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) * MIB;
+        return get(Setting.BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES) * MIB;
     }
 
     /** Returns the maximum size of the database; negative for no limit. */
@@ -219,21 +212,11 @@ public final class ServerSettings {
                 clusterId,
                 Member.ETCD_VERSION,
                 MIN_CLUSTER_VERSION,
-                advertisedPeerUrls(),
+                get(Setting.INITIAL_ADVERTISE_PEER_URLS),
                 snapDirectory(),
-                config.get(Setting.RAFT_READ_TIMEOUT),
-                config.get(Setting.RAFT_WRITE_TIMEOUT),
+                get(Setting.RAFT_READ_TIMEOUT),
+                get(Setting.RAFT_WRITE_TIMEOUT),
                 PEER_DIAL_TIMEOUT_BASE.plus(electionTimeout()));
-    }
-
-    /** Returns whether to refuse changes of the membership that could cost the quorum. */
-    public boolean strictReconfigCheck() {
-        return config.get(Setting.STRICT_RECONFIG_CHECK);
-    }
-
-    /** Returns whether learners are promoted as soon as they have caught up. */
-    public boolean autoPromoteLearners() {
-        return config.get(Setting.AUTO_PROMOTE_LEARNERS);
     }
 
     /**
@@ -242,14 +225,14 @@ public final class ServerSettings {
      * @throws StartException if the configured version is invalid
      */
     public ReleaseVersion maxClusterVersion() {
-        var told = config.get(Setting.MAX_CLUSTER_VERSION);
-        if (told.isEmpty()) {
+        var text = get(Setting.MAX_CLUSTER_VERSION);
+        if (text.isEmpty()) {
             return ReleaseVersion.own();
         }
-        return ReleaseVersion.parseShort(told)
+        return ReleaseVersion.parseShort(text)
                 .filter(version -> ReleaseVersion.SUPPORTED_LOWEST.compareTo(version) <= 0
                         && version.compareTo(ReleaseVersion.own()) <= 0)
-                .orElseThrow(() -> new StartException("--max-cluster-version: \"" + told + "\" is no version from "
+                .orElseThrow(() -> new StartException("--max-cluster-version: \"" + text + "\" is no version from "
                         + ReleaseVersion.SUPPORTED_LOWEST.brief() + " to "
                         + ReleaseVersion.own().brief()));
     }
@@ -260,19 +243,7 @@ public final class ServerSettings {
      * @throws StartException if the configured indexes are invalid
      */
     public SkippedEntries skippedEntries() {
-        return SkippedEntries.parse(config.get(Setting.UNSAFE_SKIP_ENTRIES));
-    }
-
-    public Duration downgradeCheckInterval() {
-        return config.get(Setting.DOWNGRADE_CHECK_TIME);
-    }
-
-    public List<String> advertisedPeerUrls() {
-        return config.get(Setting.INITIAL_ADVERTISE_PEER_URLS);
-    }
-
-    public List<String> advertisedClientUrls() {
-        return config.get(Setting.ADVERTISE_CLIENT_URLS);
+        return SkippedEntries.parse(get(Setting.UNSAFE_SKIP_ENTRIES));
     }
 
     public boolean enabled(FeatureGate gate) {

@@ -200,7 +200,7 @@ public final class Bootstrap {
 
     private Membership membership(Backend backend) {
         return parts.memberships()
-                .open(backend, options.config().get(Setting.MAX_LEARNERS).intValue());
+                .open(backend, options.get(Setting.MAX_LEARNERS).intValue());
     }
 
     // ------------------------------------------------------------ a first start
@@ -286,9 +286,13 @@ public final class Bootstrap {
         // From here on, a new store may be the only one.
         changes.add(created::keep);
         changes.add(content.wal()::sync);
-        if (options.config().get(Setting.FORCE_NEW_CLUSTER)) {
-            var own =
-                    new MemberInfo(identity.memberId(), options.name(), options.advertisedPeerUrls(), List.of(), false);
+        if (options.get(Setting.FORCE_NEW_CLUSTER)) {
+            var own = new MemberInfo(
+                    identity.memberId(),
+                    options.name(),
+                    options.get(Setting.INITIAL_ADVERTISE_PEER_URLS),
+                    List.of(),
+                    false);
             ForcedCluster.refuseIf(membership.isRemoved(own.id()), own);
             var forced = new ForcedCluster(
                     parts.memberships(),

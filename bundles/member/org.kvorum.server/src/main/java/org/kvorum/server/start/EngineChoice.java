@@ -61,7 +61,7 @@ final class EngineChoice {
     }
 
     private void warnIfNotConfigured() {
-        var configured = options.config().get(Setting.STORAGE_ENGINE);
+        var configured = options.get(Setting.STORAGE_ENGINE);
         if (!configured.equals(engine.name())) {
             LOG.atWarn()
                     .addKeyValue("storage-engine", configured)

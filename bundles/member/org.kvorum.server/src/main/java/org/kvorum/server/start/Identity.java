@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
-import org.kvorum.proto.etcdserverpb.Metadata;
 import static org.kvorum.bytes.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.etcdserverpb.Metadata;
 
 /**
  * The ids of a member and its cluster. The first record of the log contains them, encoded as etcd's

@@ -38,7 +38,7 @@ final class InitialMembers {
 
     /** Asks the other members; blocks. Throws {@link StartException} if this member must not start. */
     Result resolve() throws IOException {
-        return options.config().get(Setting.INITIAL_CLUSTER_STATE).equals("new") ? found() : join();
+        return options.get(Setting.INITIAL_CLUSTER_STATE).equals("new") ? found() : join();
     }
 
     private Result found() throws IOException {
@@ -88,9 +88,7 @@ final class InitialMembers {
     private InitialCluster initialCluster() {
         try {
             return parts.memberships()
-                    .initial(
-                            options.config().get(Setting.INITIAL_CLUSTER),
-                            options.config().get(Setting.INITIAL_CLUSTER_TOKEN));
+                    .initial(options.get(Setting.INITIAL_CLUSTER), options.get(Setting.INITIAL_CLUSTER_TOKEN));
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
@@ -102,8 +100,8 @@ final class InitialMembers {
                 .findFirst()
                 .orElseThrow(() -> new StartException("couldn't find local name \"" + options.name()
                         + "\" in the initial cluster configuration \""
-                        + options.config().get(Setting.INITIAL_CLUSTER) + "\""));
-        var advertised = new TreeSet<>(options.advertisedPeerUrls());
+                        + options.get(Setting.INITIAL_CLUSTER) + "\""));
+        var advertised = new TreeSet<>(options.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         if (!ResolvedUrls.same(advertised, self.peerUrls())) {
             throw new StartException("--initial-cluster has " + options.name() + "="
                     + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls is "

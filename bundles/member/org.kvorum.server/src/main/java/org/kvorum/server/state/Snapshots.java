@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
@@ -211,7 +212,7 @@ public final class Snapshots {
     }
 
     private boolean isDue(long index) {
-        if (index - lastIndex < options.snapshotCount() && bytes < memory.part(Share.LOG)) {
+        if (index - lastIndex < options.get(Setting.SNAPSHOT_COUNT) && bytes < memory.part(Share.LOG)) {
             return false;
         }
         // An image contains all data, even if little has changed: write it only after enough new log entries.
@@ -222,8 +223,9 @@ public final class Snapshots {
         // A single member has no followers that could need old entries.
         int members = snapshot.confState().voters().size()
                 + snapshot.confState().learners().size();
-        long wanted =
-                members == 1 ? snapshot.index() : Math.max(keptFromMax, snapshot.index() - options.catchUpEntries());
+        long wanted = members == 1
+                ? snapshot.index()
+                : Math.max(keptFromMax, snapshot.index() - options.get(Setting.SNAPSHOT_CATCHUP_ENTRIES));
         return Math.min(wanted, context.entriesNeededAfter());
     }
 

@@ -17,7 +17,14 @@ import org.kvorum.command.KeyRange;
  * @param maxCreateRevision leaves out keys that were created after this revision; 0 for none
  */
 public record Get(
-        KeyRange keys, long limit, long revision, SortBy sortBy, Order order, boolean serializable, Content content, long maxCreateRevision)
+        KeyRange keys,
+        long limit,
+        long revision,
+        SortBy sortBy,
+        Order order,
+        boolean serializable,
+        Content content,
+        long maxCreateRevision)
         implements Op {
     /** The field by which entries are sorted. */
     public enum SortBy {

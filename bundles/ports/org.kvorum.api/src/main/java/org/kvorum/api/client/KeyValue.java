@@ -11,8 +11,8 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface KeyValue {
     /**
-     * Service property of the services of a member in the same framework: the id of the cluster, a {@code Long}. Revisions of different clusters
-     * cannot be compared.
+     * Service property of the services of a member in the same framework: the id of the cluster, a {@code Long}.
+     * Revisions of different clusters cannot be compared.
      */
     String CLUSTER_ID = "kvorum.cluster.id";
 

@@ -23,7 +23,9 @@ public interface Locks {
         return lock(name, Bytes.EMPTY, ttl);
     }
 
-    /** Waits for the lock, with a value in its key. Others can read it to learn who holds the lock, as in an election. */
+    /**
+     * Waits for the lock, with a value in its key. Others can read it to learn who holds the lock, as in an election.
+     */
     CompletableFuture<HeldLock> lock(Bytes name, Bytes value, Duration ttl);
 
     /** Waits for the lock. */

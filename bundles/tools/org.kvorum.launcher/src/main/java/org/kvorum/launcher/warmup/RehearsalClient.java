@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher.warmup;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -16,6 +14,8 @@ import javax.net.ssl.X509TrustManager;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.text.HostPort;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests of a {@link Rehearsal}, one after the other. The field numbers are those of etcd's

@@ -7,8 +7,8 @@ import org.kvorum.api.client.WatchEvent;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Receives changes of keys in the order of their revisions, each revision once and as a whole, one call at a time. A slow
- * listener does not delay others; unread changes stay in the store.
+ * Receives changes of keys in the order of their revisions, each revision once and as a whole, one call at a time. A
+ * slow listener does not delay others; unread changes stay in the store.
  *
  * <p>If a listener throws, the exception is logged and the listener is not called again for that revision.
  *

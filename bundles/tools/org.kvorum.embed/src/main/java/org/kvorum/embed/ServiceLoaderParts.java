@@ -13,13 +13,13 @@ import org.kvorum.api.telemetry.TelemetryFactory;
 import org.kvorum.api.telemetry.TelemetryFactory.Telemetry;
 
 /** The parts of one server, found with {@link ServiceLoader} on the class path or in the module layer of this class. */
-final class FoundParts implements PartSource {
+final class ServiceLoaderParts implements PartSource {
     /** Protected by its own monitor. */
     private final Map<Class<?>, List<?>> found = new HashMap<>();
 
     private final Telemetry telemetry;
 
-    FoundParts() {
+    ServiceLoaderParts() {
         var environment = one(load(Environment.class), Environment.class);
         telemetry = one(load(TelemetryFactory.class), TelemetryFactory.class).create(environment);
         found.put(Environment.class, List.of(environment));
@@ -49,9 +49,9 @@ final class FoundParts implements PartSource {
 
     /** Loads the implementations of a port. The module must declare {@code uses} for each port. */
     private static <T> List<T> load(Class<T> port) {
-        var layer = FoundParts.class.getModule().getLayer();
+        var layer = ServiceLoaderParts.class.getModule().getLayer();
         var loader = layer == null
-                ? ServiceLoader.load(port, FoundParts.class.getClassLoader())
+                ? ServiceLoader.load(port, ServiceLoaderParts.class.getClassLoader())
                 : ServiceLoader.load(layer, port);
         return loader.stream().<T>map(ServiceLoader.Provider::get).toList();
     }
