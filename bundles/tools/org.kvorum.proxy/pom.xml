@@ -15,27 +15,22 @@
   <name>org.kvorum.proxy</name>
   <description>The programs kvorum gateway and kvorum grpc-proxy</description>
 
-  <!-- a program: what others are given, it takes from the operating system -->
-  <properties>
-    <forbiddenapis.skip>true</forbiddenapis.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.cli</artifactId>
+      <artifactId>org.kvorum.api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.ctl</artifactId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.http</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
@@ -51,15 +46,7 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.http</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>
@@ -69,7 +56,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- ServiceLoader finds these parts of the proxy at run time -->
+    <!-- ServiceLoader finds these parts at run time -->
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.metrics</artifactId>
@@ -85,5 +72,31 @@
       <artifactId>org.kvorum.embed</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.env.sim</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- a client that is not our own -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <configuration>
+          <!-- The entry point ends the process. -->
+          <excludes>
+            <exclude>**/Proxies.class</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

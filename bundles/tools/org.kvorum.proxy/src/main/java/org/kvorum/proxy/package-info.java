@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The programs {@code kvorum gateway} and {@code kvorum grpc-proxy}: their entry point and shared options. */
+/** The entry point of {@code kvorum gateway} and {@code kvorum grpc-proxy}, programs without a framework. */
 @NullMarked
 package org.kvorum.proxy;
 

@@ -20,6 +20,12 @@ public interface HeldLease extends AutoCloseable {
      */
     CompletableFuture<Void> lost();
 
+    /**
+     * Returns whether the lease is neither lost nor released. This reads the clock, so after a pause of the process it
+     * is {@code false} even before {@link #lost()} completes.
+     */
+    boolean isHeld();
+
     /** Stops renewing and revokes the lease; completes when its keys are deleted. */
     CompletableFuture<Void> release();
 

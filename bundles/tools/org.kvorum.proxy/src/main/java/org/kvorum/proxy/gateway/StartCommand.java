@@ -3,19 +3,23 @@ package org.kvorum.proxy.gateway;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.cli.CommandFailure;
-import org.kvorum.proxy.Addresses;
-import org.kvorum.proxy.SrvOptions;
+import org.kvorum.api.env.Environment;
+import org.kvorum.client.net.ConnectionOptions;
+import org.kvorum.proxy.common.Addresses;
+import org.kvorum.proxy.common.Parts;
+import org.kvorum.proxy.common.SrvOptions;
 import org.kvorum.sockets.ServiceManager;
+import org.kvorum.tls.SocketTls;
+import org.kvorum.tls.TlsFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -34,6 +38,7 @@ import picocli.CommandLine.Spec;
         description = "Forwards each connection to one endpoint, and to another one if that is not reachable.")
 public final class StartCommand implements Callable<Integer> {
     private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
+    private static final int CHECK_MILLIS = 5_000;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -74,7 +79,8 @@ public final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var targets = targets();
+        var environment = Parts.load(Environment.class);
+        var targets = targets(environment.clock());
         var listen = Target.parse(Addresses.listening(listenAddress), 0, 0);
         var address = new InetSocketAddress(listen.host(), listen.port());
         for (var target : targets) {
@@ -83,7 +89,7 @@ public final class StartCommand implements Callable<Integer> {
                         + ": the gateway would connect to itself");
             }
         }
-        var choice = new Targets(targets, retryDelay, System::nanoTime, RandomGenerator.getDefault());
+        var choice = new Targets(targets, retryDelay, environment.ticker()::nanos, environment.random());
         try (var gateway = new Gateway(address, choice)) {
             LOG.atInfo()
                     .addKeyValue("listen-address", Objects.toString(gateway.address()))
@@ -96,9 +102,9 @@ public final class StartCommand implements Callable<Integer> {
         return 0;
     }
 
-    private List<Target> targets() throws IOException {
+    private List<Target> targets(InstantSource clock) throws IOException {
         var targets = new ArrayList<Target>();
-        var certificates = trusted == null ? null : certificates(trusted);
+        var certificates = trusted == null ? null : certificates(trusted, clock);
         try {
             if (discovery.domain().isEmpty()) {
                 endpoints.forEach(endpoint -> targets.add(Target.parse(endpoint.strip(), 0, 0)));
@@ -111,7 +117,7 @@ public final class StartCommand implements Callable<Integer> {
                     targets.add(target);
                 }
             }
-        } catch (IllegalArgumentException | CommandFailure e) {
+        } catch (IllegalArgumentException e) {
             throw misuse(e.getMessage());
         }
         if (targets.isEmpty()) {
@@ -120,17 +126,19 @@ public final class StartCommand implements Callable<Integer> {
         return targets;
     }
 
-    private static Certificates certificates(Path authorities) throws IOException {
+    private static SocketTls certificates(Path authorities, InstantSource clock) throws IOException {
         try {
-            return new Certificates(authorities);
-        } catch (IOException | GeneralSecurityException e) {
+            return new SocketTls(ConnectionOptions.tls(new TlsFiles("", "", authorities.toString(), ""), "", false), clock);
+        } catch (IOException e) {
             throw new IOException("cannot read the CA certificates in " + authorities + ": " + e.getMessage(), e);
         }
     }
 
-    private static boolean isTrusted(Target target, Certificates certificates) {
-        try {
-            certificates.check(target);
+    private static boolean isTrusted(Target target, SocketTls certificates) {
+        try (var socket = new Socket()) {
+            socket.setSoTimeout(CHECK_MILLIS);
+            socket.connect(new InetSocketAddress(target.host(), target.port()), CHECK_MILLIS);
+            certificates.handshake(socket, target.host(), "h2").close();
             return true;
         } catch (IOException e) {
             LOG.atWarn()

@@ -3,21 +3,20 @@ package org.kvorum.proxy.grpc;
 
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
 
 /** Makes unary calls to the cluster. Thread-safe; never blocks. */
 @FunctionalInterface
 interface Calls {
-    /** Makes a call. The future fails with an {@link RpcException}. Cancelling it cancels the call. */
+    /** Makes a call. {@link Errors#status} converts its failure for a client. Cancelling it cancels the call. */
     CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request);
 
     /** Makes a call of the proxy itself with decoded messages. */
     default <A extends Message> CompletableFuture<A> ask(Method method, Message request, A response) {
-        return call(method, Identity.PROXY, Method.encode(request))
-                .thenApply(answer -> Method.decode(response, answer));
+        return call(method, Identity.PROXY, Protobuf.encode(request))
+                .thenApply(answer -> Protobuf.decode(response, answer));
     }
 
     /** Passes the cancellation of the last of several dependent futures on to the first one. Returns the last one. */
@@ -28,13 +27,5 @@ interface Calls {
             }
         });
         return last;
-    }
-
-    /** Returns the reason of a failed call. */
-    static RpcException reason(Throwable failure) {
-        var cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof RpcException known
-                ? known
-                : new RpcException(StatusCode.INTERNAL, String.valueOf(cause));
     }
 }

@@ -1,43 +1,51 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.ResumingWatch;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.client.rpc.SerialExecutor;
+import org.kvorum.client.rpc.WatchSource;
 import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /**
- * The watches of the cluster. All watches of one identity share a stream. If it is lost, they continue on another one,
- * each after its last event. Thread-safe.
+ * The watches of the cluster. All watches of one identity share a stream, because a member limits the streams of a
+ * connection. If it is lost, each watch resumes on another one. Thread-safe.
  */
 final class ClusterWatches {
-    private static final long RETRY_MILLIS = 200;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+
     /** A client that requires a leader waits this long for a connection. */
     private static final int ATTEMPTS_MAX = 25;
 
-    private static final String NO_LEADER = "etcdserver: no leader";
-
     private final Upstream upstream;
-    private final ScheduledExecutorService timer;
+    private final Scheduler scheduler;
 
-    /** The current stream of each identity. This object's monitor protects all state. */
-    private final Map<Identity, Stream> streams = new HashMap<>();
+    /** The current stream of each identity. Like all other state, it belongs to the scheduler. */
+    private final Map<Identity, SharedStream> streams = new HashMap<>();
 
-    /** Receives what happens to a watch. Called without a lock. */
+    /** Receives what happens to a watch. Called by the scheduler, without a lock. */
     interface Receiver {
         /** Called for each response, and only once for the creation. */
         void received(WatchResponse response);
@@ -46,167 +54,106 @@ final class ClusterWatches {
         void ended(RpcException reason);
     }
 
-    ClusterWatches(Upstream upstream, ScheduledExecutorService timer) {
+    /** Creates the watches. The scheduler must run one task at a time. */
+    ClusterWatches(Upstream upstream, Scheduler scheduler) {
         this.upstream = upstream;
-        this.timer = timer;
+        this.scheduler = scheduler;
     }
 
     /** Opens a watch. */
-    synchronized Watch open(Identity identity, WatchCreateRequest request, Receiver receiver) {
-        var watch = new Watch(identity, request, receiver);
-        connect(watch);
-        return watch;
+    ResumingWatch open(Identity identity, WatchCreateRequest request, Receiver receiver) {
+        var listener = new ResumingWatch.Listener() {
+            @Override
+            public void received(org.kvorum.client.rpc.WatchResponse response) {
+                receiver.received(Protobuf.decode(WatchResponse.getDefaultInstance(), response.encoded()));
+            }
+
+            @Override
+            public void ended(KvorumException reason) {
+                receiver.ended(Errors.status(reason));
+            }
+        };
+        var create = Protobuf.encode(request.toBuilder().setProgressNotify(true).build());
+        return new ResumingWatch(new Source(identity), create, new SerialExecutor(scheduler), listener).start();
     }
 
-    private void connect(Watch watch) {
-        var stream = streams.get(watch.identity);
-        if (stream == null) {
-            stream = new Stream(watch.identity);
-            streams.put(watch.identity, stream);
-            stream.requests = upstream.open(Method.WATCH, watch.identity, stream);
-        }
-        stream.create(watch);
-    }
-
-    private synchronized void reconnect(Watch watch) {
-        if (!watch.closed) {
-            connect(watch);
-        }
-    }
-
-    /** A watch of the cluster. */
-    final class Watch implements AutoCloseable {
+    /** Gives each watch a share of the stream of its identity. */
+    private final class Source implements WatchSource {
         private final Identity identity;
-        private final WatchCreateRequest request;
-        private final Receiver receiver;
-        private @Nullable Stream stream;
-        private long id;
-        private long next;
-        private boolean created;
-        private boolean closed;
-        /** The number of lost streams since the last response. */
-        private int attempts;
 
-        private Watch(Identity identity, WatchCreateRequest request, Receiver receiver) {
+        Source(Identity identity) {
             this.identity = identity;
-            this.request = request;
-            this.receiver = receiver;
-            this.next = request.getStartRevision();
         }
 
         @Override
-        public void close() {
-            synchronized (ClusterWatches.this) {
-                if (!closed) {
-                    closed = true;
-                    if (stream != null) {
-                        stream.cancel(this);
-                    }
-                }
-            }
+        public RequestStream open(ResponseStream responses) {
+            return streams.computeIfAbsent(identity, SharedStream::new).new Share(responses);
         }
 
-        /** Updates the position. Returns whether the receiver must see the response. */
-        private boolean take(WatchResponse response) {
-            attempts = 0;
-            int events = response.getEventsCount();
-            if (events > 0) {
-                next = response.getEvents(events - 1).getKv().getModRevision() + 1;
-            } else if (!response.getCreated() || next == 0) {
-                next = Math.max(next, response.getHeader().getRevision() + 1);
-            }
-            boolean repeated = response.getCreated() && created && !response.getCanceled();
-            created = true;
-            return !repeated;
-        }
-
-        /** Continues on another stream, or tells the receiver why that is not possible. */
-        private void lost(RpcException reason) {
-            boolean over =
-                    switch (reason.code()) {
+        @Override
+        public boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen) {
+            boolean over = !((SharedStream.Share) ended).lost
+                    || switch (reason.code()) {
                         case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT -> true;
-                        default ->
-                            identity.requiresLeader() && (reason.text().equals(NO_LEADER) || ++attempts > ATTEMPTS_MAX);
+                        default -> identity.requiresLeader()
+                                && (reason.text().equals(ErrorCode.NO_LEADER.text()) || failures >= ATTEMPTS_MAX);
                     };
-            try {
-                if (over) {
-                    // not on this thread, which may hold a lock of the receiver
-                    timer.execute(() -> receiver.ended(reason));
-                } else {
-                    var unused = timer.schedule(() -> reconnect(this), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-                }
-            } catch (RejectedExecutionException e) {
-                // the proxy is closing
+            if (!over) {
+                scheduler.schedule(RETRY_PAUSE, reopen);
             }
+            return !over;
         }
     }
 
     /** A stream with the watches of one identity. */
-    private final class Stream implements ResponseStream {
-        private final Identity identity;
-        private final Map<Long, Watch> watches = new HashMap<>();
-        /** The watches that are not created yet. The cluster creates them in this order. */
-        private final Queue<Watch> pending = new ArrayDeque<>();
+    private final class SharedStream implements ResponseStream {
+        /** The cluster has to wait while more than this waits for the scheduler. */
+        private static final long QUEUED_BYTES_MAX = 1 << 20;
 
-        private @Nullable RequestStream requests;
+        private final Identity identity;
+        private final RequestStream requests;
+        private final AtomicLong queuedBytes = new AtomicLong();
+        private final Map<Long, Share> watches = new LinkedHashMap<>();
+
+        /** The watches that are not created yet. The cluster creates them in this order. */
+        private final Queue<Share> pending = new ArrayDeque<>();
+
         private long lastId;
 
-        Stream(Identity identity) {
+        SharedStream(Identity identity) {
             this.identity = identity;
-        }
-
-        void create(Watch watch) {
-            watch.stream = this;
-            watch.id = ++lastId;
-            watches.put(watch.id, watch);
-            pending.add(watch);
-            request(WatchRequest.newBuilder()
-                    .setCreateRequest(watch.request.toBuilder()
-                            .setWatchId(watch.id)
-                            .setStartRevision(watch.next)
-                            .setProgressNotify(true)));
-        }
-
-        void cancel(Watch watch) {
-            if (watches.remove(watch.id) == null) {
-                return;
-            }
-            if (watches.isEmpty()) {
-                streams.remove(identity, this);
-                if (requests != null) {
-                    requests.cancelled();
-                }
-            } else {
-                request(WatchRequest.newBuilder()
-                        .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watch.id)));
-            }
-        }
-
-        private void request(WatchRequest.Builder request) {
-            if (requests != null) {
-                requests.next(Method.encode(request.build()));
-            }
+            this.requests = upstream.open(Method.WATCH, identity, this);
         }
 
         @Override
         public boolean isReady() {
-            return true;
+            return queuedBytes.get() < QUEUED_BYTES_MAX;
         }
 
         @Override
-        public void send(Bytes encoded) {
-            var response = Method.decode(WatchResponse.getDefaultInstance(), encoded);
-            Watch watch;
-            synchronized (ClusterWatches.this) {
-                watch = response.getCreated() ? pending.poll() : watches.get(response.getWatchId());
-                if (watch == null || watch.closed || !watch.take(response)) {
-                    return;
+        public void send(Bytes response) {
+            queuedBytes.addAndGet(response.length());
+            scheduler.execute(() -> {
+                if (queuedBytes.getAndAdd(-response.length()) >= QUEUED_BYTES_MAX) {
+                    requests.ready();
                 }
-                if (response.getCanceled()) {
-                    watches.remove(watch.id);
+                try {
+                    deliver(response);
+                } catch (WireFormatException e) {
+                    requests.cancelled();
+                    fail(Errors.status(e));
                 }
+            });
+        }
+
+        private void deliver(Bytes response) {
+            boolean created = WireReader.findNumber(WatchResponse.CREATED_FIELD_NUMBER, response) != 0;
+            var watch = created
+                    ? pending.poll()
+                    : watches.get(WireReader.findNumber(WatchResponse.WATCH_ID_FIELD_NUMBER, response));
+            if (watch != null) {
+                watch.responses.send(response);
             }
-            watch.receiver.received(response);
         }
 
         @Override
@@ -216,11 +163,56 @@ final class ClusterWatches {
 
         @Override
         public void fail(RpcException reason) {
-            synchronized (ClusterWatches.this) {
+            scheduler.execute(() -> {
                 streams.remove(identity, this);
                 var left = List.copyOf(watches.values());
                 watches.clear();
-                left.forEach(watch -> watch.lost(reason));
+                for (var watch : left) {
+                    watch.lost = true;
+                    watch.responses.fail(reason);
+                }
+            });
+        }
+
+        private void request(WatchRequest.Builder request) {
+            requests.next(Protobuf.encode(request.build()));
+        }
+
+        /** Looks like a stream of its own to one watch. Its only request is the one that creates the watch. */
+        private final class Share implements RequestStream {
+            private final ResponseStream responses;
+            private final long id = ++lastId;
+
+            /** Whether the stream has failed, as opposed to a watch that the cluster has canceled. */
+            private boolean lost;
+
+            Share(ResponseStream responses) {
+                this.responses = responses;
+            }
+
+            @Override
+            public void next(Bytes message) {
+                watches.put(id, this);
+                pending.add(this);
+                var request = Protobuf.decode(WatchRequest.getDefaultInstance(), message).toBuilder();
+                request.getCreateRequestBuilder().setWatchId(id);
+                request(request);
+            }
+
+            @Override
+            public void halfClosed() {}
+
+            @Override
+            public void cancelled() {
+                if (watches.remove(id) == null) {
+                    return;
+                }
+                if (watches.isEmpty()) {
+                    streams.remove(identity, SharedStream.this);
+                    requests.cancelled();
+                } else {
+                    request(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+                }
             }
         }
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import io.grpc.Metadata;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kvorum.api.rpc.RpcContext;
@@ -28,11 +27,5 @@ record Identity(Map<String, String> metadata) {
 
     boolean requiresLeader() {
         return "true".equals(metadata.get(REQUIRES_LEADER));
-    }
-
-    Metadata headers() {
-        var headers = new Metadata();
-        metadata.forEach((name, value) -> headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
-        return headers;
     }
 }

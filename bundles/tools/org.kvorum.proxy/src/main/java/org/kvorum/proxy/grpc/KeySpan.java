@@ -40,7 +40,7 @@ record KeySpan(ByteString key, ByteString end) {
     /** Returns the keys that an operation can change, whichever branch it takes. */
     static List<KeySpan> written(RequestOp operation) {
         var txn = TxnRequest.newBuilder().addSuccess(operation).build();
-        return Method.touches(org.kvorum.command.TxnRequest::decode, Method.encode(txn)).stream()
+        return Protobuf.touches(org.kvorum.command.TxnRequest::decode, Protobuf.encode(txn)).stream()
                 .filter(Touch::changes)
                 .map(touch ->
                         new KeySpan(copy(touch.keys().key()), copy(touch.keys().rangeEnd())))

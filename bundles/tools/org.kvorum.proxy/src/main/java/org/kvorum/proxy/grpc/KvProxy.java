@@ -3,6 +3,8 @@ package org.kvorum.proxy.grpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
@@ -18,20 +20,20 @@ final class KvProxy implements Calls {
     private final Calls cluster;
     private final RangeCache cache;
 
-    KvProxy(Calls cluster, Metrics metrics) {
+    KvProxy(Calls cluster, Ticker ticker, Metrics metrics) {
         this.cluster = cluster;
-        this.cache = new RangeCache(metrics);
+        this.cache = new RangeCache(ticker, metrics);
     }
 
     @Override
     public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
-        return switch (method.wire().getBareMethodName()) {
+        return switch (method.name()) {
             case "Range" -> range(identity, request);
             case "Put" -> write(method, identity, request, PutRequest::decode);
             case "DeleteRange" -> write(method, identity, request, DeleteRangeRequest::decode);
             case "Txn" -> write(method, identity, request, TxnRequest::decode);
             case "Compact" -> {
-                long revision = Method.decode(CompactionRequest.getDefaultInstance(), request)
+                long revision = Protobuf.decode(CompactionRequest.getDefaultInstance(), request)
                         .getRevision();
                 var call = cluster.call(method, identity, request);
                 yield Calls.linked(call, call.whenComplete((answer, failure) -> {
@@ -45,7 +47,7 @@ final class KvProxy implements Calls {
     }
 
     private CompletableFuture<Bytes> range(Identity identity, Bytes request) {
-        var range = Method.decode(RangeRequest.getDefaultInstance(), request);
+        var range = Protobuf.decode(RangeRequest.getDefaultInstance(), request);
         var key = RangeCache.Key.of(identity, range);
         if (range.getSerializable()) {
             var known = cache.find(key);
@@ -66,7 +68,7 @@ final class KvProxy implements Calls {
             Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder) {
         // Also the keys that it reads: if a comparison fails, the client may have an old answer, and must not get it
         // again.
-        var written = Method.touches(decoder, request).stream()
+        var written = Protobuf.touches(decoder, request).stream()
                 .filter(touch -> touch.lease() == 0)
                 .map(Touch::keys)
                 .toList();

@@ -2,6 +2,7 @@
 package org.kvorum.proxy.grpc;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,13 +10,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.HeldLease;
+import org.kvorum.api.client.Leases;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.ResumingWatch;
+import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.proto.etcdserverpb.Compare;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.PutRequest;
@@ -28,6 +33,8 @@ import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers linearizable reads of single keys from memory. Works together with etcd's proxies: a proxy may keep the value
@@ -36,9 +43,10 @@ import org.kvorum.proto.mvccpb.KeyValue;
  * leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
  */
 final class Leasing implements Calls, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
     private static final ByteString REVOKE = ByteString.copyFromUtf8("REVOKE");
-    private static final long TTL_SECONDS = 60;
-    private static final long RETRY_MILLIS = 500;
+    private static final Duration TTL = Duration.ofSeconds(60);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final int KEYS_MAX = 100_000;
     /**
      * After another proxy has written a key, this proxy does not keep it for this time. Otherwise, readers would delay
@@ -48,13 +56,15 @@ final class Leasing implements Calls, AutoCloseable {
 
     private static final int PAUSES_MAX = 1_000;
 
-    private final Upstream upstream;
-    private final ScheduledExecutorService timer;
-    private final ByteString prefix;
-    private final KeptLease lease;
+    private final Calls upstream;
+    private final Leases leases;
     private final ClusterWatches watches;
-    private ClusterWatches.@Nullable Watch monitor;
+    private final Scheduler scheduler;
+    private final ByteString prefix;
+    private @Nullable HeldLease lease;
+    private @Nullable ResumingWatch monitor;
     private boolean monitored;
+    private boolean closed;
 
     /** The keys that were read through this proxy. */
     private final TreeMap<ByteString, Held> keys = new TreeMap<>(KeySpan.ORDER);
@@ -85,13 +95,39 @@ final class Leasing implements Calls, AutoCloseable {
         }
     }
 
-    Leasing(Upstream upstream, ClusterWatches watches, ScheduledExecutorService timer, ByteString prefix) {
+    Leasing(Calls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, ByteString prefix) {
         this.upstream = upstream;
+        this.leases = leases;
         this.watches = watches;
-        this.timer = timer;
+        this.scheduler = scheduler;
         this.prefix = prefix;
-        this.lease = new KeptLease(upstream, timer, TTL_SECONDS, id -> forgetAll());
+        holdLease();
         monitor();
+    }
+
+    /** Gets a lease, and another one whenever it is lost. */
+    private void holdLease() {
+        var unused = leases.hold(TTL).whenComplete((granted, failure) -> {
+            if (failure != null) {
+                LOG.atWarn().addKeyValue("error", Errors.of(failure).getMessage()).log("failed to get a lease");
+                later(this::holdLease);
+                return;
+            }
+            synchronized (this) {
+                forgetAll();
+                lease = granted;
+            }
+            var unusedLoss = granted.lost().thenRun(() -> {
+                // It may still exist, and then writers would wait for its keys.
+                granted.close();
+                later(this::holdLease);
+            });
+        });
+    }
+
+    /** Returns the id of a lease that cannot have expired yet, or 0. */
+    private synchronized long leaseId() {
+        return lease != null && lease.isHeld() ? lease.id() : 0;
     }
 
     /** Watches the leasing keys. Until that works, no value is kept. */
@@ -147,7 +183,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Returns whether this proxy owns the leasing key, and another one wants to write. */
     private boolean isRevoked(KeyValue leasingKey) {
-        return leasingKey.getValue().equals(REVOKE) && leasingKey.getLease() == lease.id();
+        return leasingKey.getValue().equals(REVOKE) && leasingKey.getLease() == leaseId();
     }
 
     private synchronized void forgetAll() {
@@ -180,7 +216,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Does not keep a key for a while. */
     private synchronized void pause(ByteString key) {
-        long now = System.nanoTime();
+        long now = scheduler.nanos();
         if (pauses.size() >= PAUSES_MAX) {
             pauses.values().removeIf(end -> end - now < 0);
         }
@@ -189,7 +225,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     private boolean isPaused(ByteString key) {
         var end = pauses.get(key);
-        return end != null && System.nanoTime() - end < 0;
+        return end != null && scheduler.nanos() - end < 0;
     }
 
     /** Gives a leasing key back. */
@@ -203,56 +239,60 @@ final class Leasing implements Calls, AutoCloseable {
                         .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leasingKey.getKey())));
         var unused = upstream.ask(Method.TXN, request.build(), TxnResponse.getDefaultInstance())
                 .whenComplete((response, failure) -> {
-                    if (failure != null && leasingKey.getLease() == lease.id()) {
+                    if (failure != null && leasingKey.getLease() == leaseId()) {
                         later(() -> release(leasingKey));
                     }
                 });
     }
 
     private void later(Runnable task) {
-        try {
-            var unused = timer.schedule(task, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException e) {
-            // the proxy is closing
-        }
+        scheduler.schedule(RETRY_PAUSE, () -> {
+            if (!isClosed()) {
+                task.run();
+            }
+        });
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     @Override
     public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
-        return switch (method.wire().getBareMethodName()) {
+        return switch (method.name()) {
             case "Range" -> range(identity, request);
             case "Put" -> {
                 var operation = RequestOp.newBuilder()
-                        .setRequestPut(Method.decode(PutRequest.getDefaultInstance(), request))
+                        .setRequestPut(Protobuf.decode(PutRequest.getDefaultInstance(), request))
                         .build();
                 yield written(
                         identity,
                         operation,
-                        done -> Method.encode(done.getResponses(0).getResponsePut().toBuilder()
+                        done -> Protobuf.encode(done.getResponses(0).getResponsePut().toBuilder()
                                 .setHeader(done.getHeader())
                                 .build()));
             }
             case "DeleteRange" -> {
                 var operation = RequestOp.newBuilder()
-                        .setRequestDeleteRange(Method.decode(DeleteRangeRequest.getDefaultInstance(), request))
+                        .setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request))
                         .build();
                 yield written(
                         identity,
                         operation,
-                        done -> Method.encode(done.getResponses(0).getResponseDeleteRange().toBuilder()
+                        done -> Protobuf.encode(done.getResponses(0).getResponseDeleteRange().toBuilder()
                                 .setHeader(done.getHeader())
                                 .build()));
             }
             case "Txn" -> {
                 var operation = RequestOp.newBuilder()
-                        .setRequestTxn(Method.decode(TxnRequest.getDefaultInstance(), request))
+                        .setRequestTxn(Protobuf.decode(TxnRequest.getDefaultInstance(), request))
                         .build();
                 yield KeySpan.written(operation).isEmpty()
                         ? upstream.call(method, identity, request)
                         : written(
                                 identity,
                                 operation,
-                                done -> Method.encode(done.getResponses(0).getResponseTxn().toBuilder()
+                                done -> Protobuf.encode(done.getResponses(0).getResponseTxn().toBuilder()
                                         .setHeader(done.getHeader())
                                         .build()));
             }
@@ -263,14 +303,15 @@ final class Leasing implements Calls, AutoCloseable {
     // ------------------------------------------------------------ reads
 
     private CompletableFuture<Bytes> range(Identity identity, Bytes encoded) {
-        var request = Method.decode(RangeRequest.getDefaultInstance(), encoded);
+        var request = Protobuf.decode(RangeRequest.getDefaultInstance(), encoded);
         var key = request.getKey();
-        long owner = lease.id();
         boolean plain = !key.isEmpty()
                 && request.equals(RangeRequest.newBuilder().setKey(key).build());
         Held held;
         long changes;
+        long owner;
         synchronized (this) {
+            owner = leaseId();
             if (!plain
                     || owner == 0
                     || !monitored
@@ -300,9 +341,9 @@ final class Leasing implements Calls, AutoCloseable {
                                 PutRequest.newBuilder().setKey(leasingKey.key()).setLease(owner)))
                 .addFailure(read)
                 .addFailure(reading(leasingKey));
-        return upstream.call(Method.TXN, identity, Method.encode(acquisition.build()))
+        return upstream.call(Method.TXN, identity, Protobuf.encode(acquisition.build()))
                 .thenApply(answer -> acquired(
-                        Method.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
+                        Protobuf.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
     }
 
     private Bytes acquired(TxnResponse response, Identity identity, long owner, Held held, long changes) {
@@ -319,7 +360,7 @@ final class Leasing implements Calls, AutoCloseable {
         RangeResponse value = response.getResponses(0).getResponseRange().toBuilder()
                 .setHeader(response.getHeader())
                 .build();
-        var answer = Method.encode(value);
+        var answer = Protobuf.encode(value);
         synchronized (this) {
             if (owned != 0 && held.changes == changes && held.writers == 0) {
                 held.owned = owned;
@@ -384,13 +425,13 @@ final class Leasing implements Calls, AutoCloseable {
             var leasing = leasing(span);
             request.addCompare(createdBefore(leasing, owned(span) + 1)).addFailure(reading(leasing));
         }
-        var unused = upstream.call(Method.TXN, identity, Method.encode(request.build()))
+        var unused = upstream.call(Method.TXN, identity, Protobuf.encode(request.build()))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        result.completeExceptionally(Calls.reason(failure));
+                        result.completeExceptionally(failure);
                         return;
                     }
-                    var response = Method.decode(TxnResponse.getDefaultInstance(), answer);
+                    var response = Protobuf.decode(TxnResponse.getDefaultInstance(), answer);
                     if (response.getSucceeded()) {
                         result.complete(response);
                         return;
@@ -399,9 +440,12 @@ final class Leasing implements Calls, AutoCloseable {
                             .flatMap(found -> found.getResponseRange().getKvsList().stream())
                             .map(this::revoke)
                             .toArray(CompletableFuture<?>[]::new);
-                    var unusedRetry = CompletableFuture.allOf(released)
-                            .completeOnTimeout(null, RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                            .thenRun(() -> attempt(identity, operation, spans, touched, result));
+                    var retry = CompletableFuture.allOf(released);
+                    var timeout = scheduler.schedule(RETRY_PAUSE, () -> retry.complete(null));
+                    var unusedRetry = retry.thenRun(() -> {
+                        timeout.cancel();
+                        attempt(identity, operation, spans, touched, result);
+                    });
                 });
     }
 
@@ -417,7 +461,7 @@ final class Leasing implements Calls, AutoCloseable {
         synchronized (this) {
             released = releases.computeIfAbsent(leasingKey.getKey(), key -> new CompletableFuture<>());
         }
-        if (leasingKey.getLease() == lease.id()) {
+        if (leasingKey.getLease() == leaseId()) {
             release(leasingKey);
         } else if (!leasingKey.getValue().equals(REVOKE)) {
             var request = TxnRequest.newBuilder()
@@ -461,12 +505,13 @@ final class Leasing implements Calls, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        lease.close();
-        synchronized (this) {
-            if (monitor != null) {
-                monitor.close();
-            }
+    public synchronized void close() {
+        closed = true;
+        if (lease != null) {
+            lease.close();
+        }
+        if (monitor != null) {
+            monitor.close();
         }
     }
 }

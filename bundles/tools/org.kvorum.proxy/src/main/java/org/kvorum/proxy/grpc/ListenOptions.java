@@ -11,7 +11,7 @@ import org.kvorum.http.ServerOptions;
 import org.kvorum.http.ServerSecurity;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.call.ServerErrors;
-import org.kvorum.proxy.Addresses;
+import org.kvorum.proxy.common.Addresses;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;

@@ -2,94 +2,79 @@
 package org.kvorum.proxy.grpc;
 
 import com.google.gson.JsonObject;
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import java.util.random.RandomGenerator;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.ctl.ChannelSettings;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.client.net.Balancer;
+import org.kvorum.client.net.Dialer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The HTTP pages of a proxy: health and metrics of the cluster, and of the proxy itself. */
-final class ProxyPages implements WebPages {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+final class ProxyPages implements WebPages, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProxyPages.class);
+    private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Calls cluster;
-    private final ClusterProbe watches;
-    private final List<String> endpoints;
-    private final ChannelSettings connections;
+    private final HealthChecks health;
+    private final Balancer members;
+    private final Dialer dialer;
     private final Exposition own;
-    private final Executor blocking;
+    private final RandomGenerator random;
 
-    /** Checks that watches work. */
-    @FunctionalInterface
-    interface ClusterProbe {
-        /** Opens a watch. Completes when the cluster has created it. */
-        CompletableFuture<Void> watch();
-    }
+    /** Reads the pages of members, which blocks. */
+    private final EventLoop downloads;
 
-    /**
-     * Creates the pages.
-     *
-     * @param blocking runs requests to endpoints
-     */
-    ProxyPages(
-            Calls cluster,
-            ClusterProbe watches,
-            List<String> endpoints,
-            ChannelSettings connections,
-            Exposition own,
-            Executor blocking) {
-        this.cluster = cluster;
-        this.watches = watches;
-        this.endpoints = endpoints;
-        this.connections = connections;
+    /** Makes the own metrics page, which must not wait for a member. */
+    private final EventLoop scrapes;
+
+    ProxyPages(HealthChecks health, Balancer members, Dialer dialer, Exposition own, Environment environment) {
+        this.health = health;
+        this.members = members;
+        this.dialer = dialer;
         this.own = own;
-        this.blocking = blocking;
+        this.random = environment.random();
+        this.downloads = environment.newEventLoop("member-pages", failure -> LOG.error("pages failed", failure));
+        this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("pages failed", failure));
     }
 
     @Override
     public CompletionStage<WebResponse> answer(WebRequest request) {
         return switch (request.path()) {
-            case "/metrics" -> CompletableFuture.supplyAsync(this::clusterMetrics, blocking);
-            case "/health" -> health().thenApply(ProxyPages::health);
-            case "/proxy/metrics" ->
-                CompletableFuture.supplyAsync(
-                        () -> {
-                            var page = own.page(request.header("Accept").orElse(null));
-                            return new WebResponse(200, page.contentType(), Map.of(), page.body());
-                        },
-                        blocking);
-            case "/proxy/health" ->
-                health().thenCompose(
-                                reason -> reason.isEmpty() ? watchHealth() : CompletableFuture.completedFuture(reason))
-                        .thenApply(ProxyPages::health);
+            case "/metrics" -> CompletableFuture.supplyAsync(this::clusterMetrics, downloads);
+            case "/health" -> health.read().thenApply(ProxyPages::health);
+            case "/proxy/metrics" -> CompletableFuture.supplyAsync(() -> ownMetrics(request), scrapes);
+            case "/proxy/health" -> health.read()
+                    .thenCompose(reason -> reason.isEmpty() ? health.watch() : CompletableFuture.completedFuture(reason))
+                    .thenApply(ProxyPages::health);
             default -> CompletableFuture.completedFuture(WebResponse.text(404, "404 page not found\n"));
         };
     }
 
-    /** Returns the page of one endpoint; of another one if the first is not reachable. */
+    private WebResponse ownMetrics(WebRequest request) {
+        var page = own.page(request.header("Accept").orElse(null));
+        return new WebResponse(200, page.contentType(), Map.of(), page.body());
+    }
+
+    /** Returns the page of any endpoint; of another one if the first is not reachable. */
     private WebResponse clusterMetrics() {
-        var shuffled = new ArrayList<>(endpoints);
-        Collections.shuffle(shuffled);
+        var endpoints = new ArrayList<>(members.endpoints());
+        Collections.rotate(endpoints, random.nextInt(endpoints.size()));
         var reason = "";
-        for (var endpoint : shuffled) {
+        for (var endpoint : endpoints) {
             try {
-                var page = connections.page(endpoint, "/metrics", PATIENCE);
+                var page = dialer.page(endpoint, "/metrics", PAGE_TIMEOUT);
                 return new WebResponse(200, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Bytes.utf8(page));
             } catch (IOException e) {
                 reason = endpoint + ": " + e.getMessage();
@@ -98,26 +83,10 @@ final class ProxyPages implements WebPages {
         return WebResponse.text(503, "no endpoint is reachable; " + reason + "\n");
     }
 
-    /** Returns the reason if the cluster does not answer reads, otherwise an empty text. */
-    private CompletableFuture<String> health() {
-        var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
-        return cluster.ask(Method.RANGE, request.build(), RangeResponse.getDefaultInstance())
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> {
-                    if (failure == null) {
-                        return "";
-                    }
-                    RpcException reason = Calls.reason(failure);
-                    // without permission there is also an answer
-                    return reason.code() == StatusCode.PERMISSION_DENIED ? "" : "GET ERROR:" + reason.text();
-                });
-    }
-
-    private CompletableFuture<String> watchHealth() {
-        return watches.watch()
-                .thenApply(created -> "")
-                .completeOnTimeout("WATCH TIMEOUT", 1, TimeUnit.SECONDS)
-                .exceptionally(failure -> "WATCH ERROR:" + Calls.reason(failure).text());
+    @Override
+    public void close() {
+        downloads.close();
+        scrapes.close();
     }
 
     private static WebResponse health(String reason) {

@@ -5,18 +5,20 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.recipe.Registration;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
-import org.kvorum.proto.etcdserverpb.PutRequest;
-import org.kvorum.proto.etcdserverpb.PutResponse;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
@@ -31,86 +33,73 @@ import org.slf4j.LoggerFactory;
 final class ProxyRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyRegistry.class);
 
-    private static final long RETRY_SECONDS = 1;
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final Calls cluster;
-    private final ScheduledExecutorService timer;
+    private final Client client;
+    private final Executor later;
+    private final boolean registers;
     private final String prefix;
     private final Member self;
-    private final @Nullable KeptLease lease;
+
+    /** Completes when this proxy is registered for the first time. Canceled by {@link #close}. */
+    private final CompletableFuture<Registration> registration = new CompletableFuture<>();
+
+    /** Creates the registry, and registers this proxy if the settings have a prefix. */
+    ProxyRegistry(Calls cluster, Client client, Scheduler scheduler, Settings settings) {
+        this.cluster = cluster;
+        this.client = client;
+        this.later = task -> scheduler.schedule(RETRY_PAUSE, task);
+        this.registers = !settings.prefix().isEmpty();
+        this.prefix = settings.prefix().endsWith("/") ? settings.prefix() : settings.prefix() + "/";
+        this.self = member(settings.name(), settings.url());
+        if (registers) {
+            register(Put.of(prefix + settings.url(), value(settings)), settings.ttl());
+        }
+    }
 
     /**
-     * Creates the registry, and registers this proxy if there is a prefix.
+     * How this proxy appears in the list of members.
      *
-     * @param prefix may be empty
-     * @param ttlSeconds how long the registration of a proxy remains that was killed
+     * @param url its address; empty to show the real members
+     * @param prefix where proxies register; empty if they do not
+     * @param ttl how long the registration of a killed proxy remains
      */
-    ProxyRegistry(
-            Calls cluster,
-            ScheduledExecutorService timer,
-            String prefix,
-            long ttlSeconds,
-            String name,
-            String advertisedUrl) {
-        this.cluster = cluster;
-        this.timer = timer;
-        this.prefix = prefix.endsWith("/") ? prefix : prefix + "/";
-        this.self = member(name, advertisedUrl);
-        this.lease = prefix.isEmpty()
-                ? null
-                : new KeptLease(cluster, timer, ttlSeconds, id -> register(name, advertisedUrl, id));
-    }
+    record Settings(String name, String url, String prefix, Duration ttl) {}
 
     private static Member member(String name, String url) {
         return Member.newBuilder().setName(name).addClientURLs(url).build();
     }
 
-    private void register(String name, String url, long leaseId) {
+    private static String value(Settings settings) {
         var metadata = new JsonObject();
-        metadata.addProperty("name", name);
-        var registration = new JsonObject();
-        registration.addProperty("Op", 0);
-        registration.addProperty("Addr", url);
-        registration.addProperty("Metadata", metadata.toString());
-        var request = PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(prefix + url))
-                .setValue(ByteString.copyFromUtf8(registration.toString()))
-                .setLease(leaseId);
-        var unused = cluster.ask(Method.PUT, request.build(), PutResponse.getDefaultInstance())
-                .whenComplete((response, failure) -> {
-                    if (failure == null) {
-                        LOG.atInfo()
-                                .addKeyValue("key", prefix + url)
-                                .addKeyValue("lease", leaseId)
-                                .log("registered this proxy");
-                    } else {
-                        LOG.atWarn()
-                                .addKeyValue("error", Calls.reason(failure).text())
-                                .log("failed to register this proxy; trying again");
-                        retry(() -> register(name, url, leaseId));
-                    }
-                });
+        metadata.addProperty("name", settings.name());
+        var value = new JsonObject();
+        value.addProperty("Op", 0);
+        value.addProperty("Addr", settings.url());
+        value.addProperty("Metadata", metadata.toString());
+        return value.toString();
     }
 
-    /** Tries again while the lease is valid; another lease registers the proxy anyway. */
-    private void retry(Runnable registration) {
-        try {
-            var unused = timer.schedule(
-                    () -> {
-                        if (lease != null && lease.id() != 0) {
-                            registration.run();
-                        }
-                    },
-                    RETRY_SECONDS,
-                    TimeUnit.SECONDS);
-        } catch (RejectedExecutionException e) {
-            // the proxy is closing
-        }
+    /** Repeats the first attempt. Afterwards, the registration renews itself. */
+    private void register(Put put, Duration ttl) {
+        var unused = Registration.open(client, put, ttl, later).whenComplete((opened, failure) -> {
+            if (failure == null && registration.complete(opened)) {
+                LOG.atInfo().addKeyValue("key", put.key().toStringUtf8()).log("registered this proxy");
+            } else if (failure == null) {
+                opened.close();
+            } else if (!registration.isCancelled()) {
+                LOG.atWarn()
+                        .addKeyValue("error", Errors.of(failure).getMessage())
+                        .log("failed to register this proxy; trying again");
+                later.execute(() -> register(put, ttl));
+            }
+        });
     }
 
     /** Answers {@code MemberList}. */
     CompletableFuture<Bytes> members() {
-        if (lease == null) {
+        if (!registers) {
             return CompletableFuture.completedFuture(answer(List.of()));
         }
         var key = ByteString.copyFromUtf8(prefix);
@@ -122,7 +111,7 @@ final class ProxyRegistry implements AutoCloseable {
     }
 
     private Bytes answer(List<Member> registered) {
-        return Method.encode(MemberListResponse.newBuilder()
+        return Protobuf.encode(MemberListResponse.newBuilder()
                 .setHeader(ResponseHeader.getDefaultInstance())
                 .addAllMembers(registered.isEmpty() ? List.of(self) : registered)
                 .build());
@@ -144,8 +133,8 @@ final class ProxyRegistry implements AutoCloseable {
 
     @Override
     public void close() {
-        if (lease != null) {
-            lease.close();
+        if (!registration.cancel(false)) {
+            registration.join().close();
         }
     }
 }

@@ -2,9 +2,11 @@
 package org.kvorum.proxy.grpc;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
@@ -23,6 +25,7 @@ final class RangeCache {
     /** Permissions can change without this proxy. */
     private static final long AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Ticker ticker;
     private final Metrics.Counter hits;
     private final Metrics.Counter misses;
     private final Map<Key, Kept> answers = new LinkedHashMap<>(16, 0.75f, true) {
@@ -48,13 +51,14 @@ final class RangeCache {
 
     private record Kept(Bytes answer, long sinceNanos) {}
 
-    RangeCache(Metrics metrics) {
+    RangeCache(Ticker ticker, Metrics metrics) {
+        this.ticker = ticker;
         this.hits = metrics.counter("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
         this.misses = metrics.counter("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
         metrics.gauge(
                 "etcd_grpc_proxy_cache_keys_total",
                 "Total number of keys/ranges cached",
-                java.util.List.of(),
+                List.of(),
                 this::size);
     }
 
@@ -65,7 +69,7 @@ final class RangeCache {
     /** Returns the answer of an equal request, {@code null} if there is none. */
     synchronized @Nullable Bytes find(Key key) {
         var kept = answers.get(key);
-        if (kept == null || System.nanoTime() - kept.sinceNanos() >= AGE_MAX_NANOS) {
+        if (kept == null || ticker.nanos() - kept.sinceNanos() >= AGE_MAX_NANOS) {
             misses.add(1);
             return null;
         }
@@ -84,7 +88,7 @@ final class RangeCache {
      */
     synchronized void add(Key key, Bytes answer, long writesBefore) {
         if (writes == writesBefore && answer.length() <= ANSWER_BYTES_MAX) {
-            answers.put(key, new Kept(answer, System.nanoTime()));
+            answers.put(key, new Kept(answer, ticker.nanos()));
         }
     }
 

@@ -10,10 +10,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchRequest;
@@ -50,8 +50,8 @@ final class WatchProxy {
     }
 
     /** Serves the stream of a client. */
-    RequestStream open(RpcContext context, ResponseStream responses) {
-        return new ClientStream(Identity.of(context), responses);
+    RequestStream open(Identity identity, ResponseStream responses) {
+        return new ClientStream(identity, responses);
     }
 
     /**
@@ -74,7 +74,7 @@ final class WatchProxy {
     /** One watch of the cluster, for one or more watches of clients. */
     private final class SharedWatch implements ClusterWatches.Receiver {
         private final Subject subject;
-        private final ClusterWatches.Watch source;
+        private final ResumingWatch source;
         private final Set<ClientWatch> watches = new LinkedHashSet<>();
         private ResponseHeader header = ResponseHeader.getDefaultInstance();
 
@@ -128,14 +128,14 @@ final class WatchProxy {
             long first = response.getEvents(0).getKv().getModRevision();
             long last =
                     response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
-            var whole = Method.encode(response.toBuilder().clearWatchId().build());
+            var whole = Protobuf.encode(response.toBuilder().clearWatchId().build());
             for (var watch : List.copyOf(watches)) {
                 if (!watch.stream.responses.isReady()) {
                     watch.next = Math.max(watch.next, next);
                     watches.remove(watch);
                     watch.stream.paused.add(watch);
                 } else if (watch.next <= last) {
-                    watch.send(watch.next <= first ? whole : Method.encode(since(response, watch.next)));
+                    watch.send(watch.next <= first ? whole : Protobuf.encode(since(response, watch.next)));
                     watch.next = last + 1;
                 }
             }
@@ -230,7 +230,7 @@ final class WatchProxy {
             this.id = id;
             this.progressNotify = request.getProgressNotify();
             this.encodedId =
-                    Method.encode(WatchResponse.newBuilder().setWatchId(id).build());
+                    Protobuf.encode(WatchResponse.newBuilder().setWatchId(id).build());
             this.next = Math.max(0, request.getStartRevision());
         }
 
@@ -242,7 +242,7 @@ final class WatchProxy {
             next = next == 0 ? header.getRevision() + 1 : next;
             if (!created) {
                 created = true;
-                send(Method.encode(WatchResponse.newBuilder()
+                send(Protobuf.encode(WatchResponse.newBuilder()
                         .setHeader(header)
                         .setCreated(true)
                         .build()));
@@ -251,13 +251,13 @@ final class WatchProxy {
 
         void progress(ResponseHeader header) {
             if (progressNotify && next <= header.getRevision() + 1) {
-                send(Method.encode(WatchResponse.newBuilder().setHeader(header).build()));
+                send(Protobuf.encode(WatchResponse.newBuilder().setHeader(header).build()));
             }
         }
 
         void canceled(WatchResponse response) {
             stream.forget(this);
-            stream.responses.send(Method.encode(response.toBuilder()
+            stream.responses.send(Protobuf.encode(response.toBuilder()
                     .setWatchId(created ? id : NO_WATCH)
                     .setCreated(!created)
                     .build()));
@@ -284,7 +284,7 @@ final class WatchProxy {
         public void next(Bytes message) {
             WatchRequest request;
             try {
-                request = Method.decode(WatchRequest.getDefaultInstance(), message);
+                request = Protobuf.decode(WatchRequest.getDefaultInstance(), message);
             } catch (RpcException e) {
                 fail(e);
                 return;

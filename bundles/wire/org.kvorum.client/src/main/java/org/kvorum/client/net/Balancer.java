@@ -51,6 +51,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private final Map<Thread, Optional<Connection>> running = new HashMap<>();
 
     private int turn;
+    private boolean failFast;
     private boolean started;
     private boolean closed;
 
@@ -70,6 +71,9 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
         /** Whether it has begun to connect. From then on, it does so again and again. */
         boolean active;
+
+        /** Whether the last attempt to connect has failed. */
+        boolean unreachable;
 
         int failures;
         long avoidedUntil;
@@ -96,6 +100,18 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         this.scheduler = dialer.scheduler();
         this.policy = policy;
         update(endpoints);
+    }
+
+    /** Lets calls fail with {@link ErrorCode#UNREACHABLE} while all endpoints are known to be so, instead of waiting. */
+    public synchronized void failFast() {
+        failFast = true;
+    }
+
+    /** Returns the error for calls that must not wait for a connection; {@code null} if they may. */
+    private @Nullable KvorumException refusal() {
+        return failFast && subchannels.stream().allMatch(each -> each.unreachable)
+                ? new KvorumException(ErrorCode.UNREACHABLE, problem())
+                : null;
     }
 
     /** Returns the endpoints, the preferred one first. */
@@ -165,6 +181,10 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         var ready = ready();
         if (ready != null) {
             return CompletableFuture.completedFuture(ready);
+        }
+        var refusal = refusal();
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal);
         }
         if (!started) {
             started = true;
@@ -283,6 +303,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             }
             running.put(Thread.currentThread(), Optional.of(connection));
             subchannel.connection = connection;
+            subchannel.unreachable = false;
             subchannel.failures = 0;
             served = List.copyOf(waiting);
         }
@@ -294,7 +315,13 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         if (subchannel.connection == connection && !closed) {
             subchannel.connection = null;
             subchannel.problem = problem;
+            subchannel.unreachable = connection == null;
             demote(subchannel);
+            var refusal = refusal();
+            if (refusal != null) {
+                var refused = List.copyOf(waiting);
+                scheduler.execute(() -> refused.forEach(waiter -> waiter.completeExceptionally(refusal)));
+            }
             scheduler.schedule(scheduler.backoff(subchannel.failures++ + 2, PAUSE_MAX), () -> connect(subchannel));
         }
     }

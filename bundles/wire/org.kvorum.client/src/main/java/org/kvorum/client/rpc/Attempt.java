@@ -57,7 +57,8 @@ final class Attempt implements RequestStream, ResponseStream {
                     if (failure == null) {
                         serial.execute(() -> open(method, text.isEmpty() ? metadata : with(metadata, "token", text)));
                     } else if (!channel.isCancelled()) {
-                        responses.fail(Errors.status(Errors.isRetryable(failure) ? loginFailure(failure) : failure));
+                        boolean ofLogin = !channel.isCompletedExceptionally() && Errors.isRetryable(failure);
+                        responses.fail(Errors.status(ofLogin ? loginFailure(failure) : failure));
                     }
                 });
         return this;

@@ -12,30 +12,36 @@ import org.kvorum.api.client.KvorumException;
  * @param timeout the time for the whole call, with connecting, login and repetitions; zero for no limit
  * @param metadata further values by lower-case name
  * @param idempotent whether the call may be repeated after an unknown outcome, although its method can write
+ * @param repeats whether the call is repeated where that is safe; if not, only when it could not be sent
  * @param attempts hears of each attempt that fails, also of the last one
  */
 public record CallOptions(
-        Duration timeout, Map<String, String> metadata, boolean idempotent, Consumer<KvorumException> attempts) {
+        Duration timeout, Map<String, String> metadata, boolean idempotent, boolean repeats, Consumer<KvorumException> attempts) {
     /** The metadata with which a member that knows no leader refuses a call at once, and ends a stream. */
     public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
 
     /** Returns options with only a timeout; zero for no limit. */
     public static CallOptions within(Duration timeout) {
-        return new CallOptions(timeout, Map.of(), false, failure -> {});
+        return new CallOptions(timeout, Map.of(), false, true, failure -> {});
     }
 
     /** Returns these options with other metadata. */
     public CallOptions with(Map<String, String> otherMetadata) {
-        return new CallOptions(timeout, otherMetadata, idempotent, attempts);
+        return new CallOptions(timeout, otherMetadata, idempotent, repeats, attempts);
     }
 
     /** Returns these options for a request that does no harm if it is executed twice, or for one that may. */
     public CallOptions idempotent(boolean harmless) {
-        return new CallOptions(timeout, metadata, harmless, attempts);
+        return new CallOptions(timeout, metadata, harmless, repeats, attempts);
+    }
+
+    /** Returns these options for a caller that repeats calls itself, such as a proxy: the first answer counts. */
+    public CallOptions once() {
+        return new CallOptions(timeout, metadata, idempotent, false, attempts);
     }
 
     /** Returns these options with a listener for failed attempts. */
     public CallOptions onFailure(Consumer<KvorumException> listener) {
-        return new CallOptions(timeout, metadata, idempotent, listener);
+        return new CallOptions(timeout, metadata, idempotent, repeats, listener);
     }
 }

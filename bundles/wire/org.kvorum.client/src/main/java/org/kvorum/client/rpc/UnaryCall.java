@@ -146,6 +146,9 @@ final class UnaryCall implements ResponseStream {
     }
 
     private boolean isRepeatable(KvorumException error) {
+        if (!options.repeats()) {
+            return error.code() == ErrorCode.UNREACHABLE && channels.problem().isEmpty();
+        }
         if (tokens.isStale(error.getMessage())) {
             return logins++ < LOGINS_MAX;
         }

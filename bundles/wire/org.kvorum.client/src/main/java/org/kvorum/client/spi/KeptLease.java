@@ -19,6 +19,7 @@ import org.kvorum.client.rpc.Scheduler;
  * client notices the loss before the lease expires.
  */
 public final class KeptLease implements HeldLease {
+    private static final int TRUSTED_PERCENT = 95;
     private static final Duration PAUSE_MAX = Duration.ofMillis(200);
 
     private final long id;
@@ -32,6 +33,9 @@ public final class KeptLease implements HeldLease {
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+
+    /** When the last successful renewal was requested. */
+    private volatile long renewedNanos;
 
     /** Guarded by this. */
     private Cancellable nextRenewal = () -> {};
@@ -76,6 +80,11 @@ public final class KeptLease implements HeldLease {
     @Override
     public CompletableFuture<Void> lost() {
         return lost.copy();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return !over.isDone() && !rest(TRUSTED_PERCENT, renewedNanos).isNegative();
     }
 
     @Override
@@ -133,8 +142,9 @@ public final class KeptLease implements HeldLease {
 
     private synchronized void renewed(long askedNanos) {
         if (!over.isDone()) {
+            renewedNanos = askedNanos;
             expiry.cancel();
-            expiry = scheduler.schedule(rest(95, askedNanos), this::abandon);
+            expiry = scheduler.schedule(rest(TRUSTED_PERCENT, askedNanos), this::abandon);
             renewAfter(rest(33, askedNanos), 0);
         }
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.proxy;
+package org.kvorum.proxy.common;
 
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

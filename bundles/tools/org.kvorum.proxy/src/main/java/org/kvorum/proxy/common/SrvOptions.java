@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.proxy;
+package org.kvorum.proxy.common;
 
-import org.kvorum.ctl.SrvEndpoints;
+import java.io.IOException;
 import java.util.List;
+import org.kvorum.client.net.NameServer;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
@@ -11,21 +12,17 @@ public final class SrvOptions {
     @Option(
             names = "--discovery-srv",
             paramLabel = "DOMAIN",
-            defaultValue = "",
             description = "Find the members by the SRV records of this domain.")
     private String domain = "";
 
     @Option(
             names = "--discovery-srv-name",
             paramLabel = "NAME",
-            defaultValue = "",
             description = "Suffix of the service names in the SRV records.")
     private String suffix = "";
 
     @Option(
             names = "--insecure-discovery",
-            arity = "0..1",
-            fallbackValue = "true",
             description = "Accept SRV records of members without TLS.")
     private boolean insecure;
 
@@ -40,12 +37,16 @@ public final class SrvOptions {
     /**
      * Searches the members.
      *
-     * @throws org.kvorum.cli.CommandFailure if there are no records
+     * @throws IllegalArgumentException if there are no records
      */
-    public List<SrvEndpoints.Found> find() {
-        return new SrvEndpoints(domain, suffix).find(insecure, url -> LoggerFactory.getLogger(SrvOptions.class)
+    public List<NameServer.ClientEndpoint> find() {
+        try {
+            return NameServer.ofSystem().clientEndpoints(domain, suffix, insecure, url -> LoggerFactory.getLogger(SrvOptions.class)
                 .atWarn()
                 .addKeyValue("endpoint", url)
                 .log("ignored an endpoint without TLS"));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 }

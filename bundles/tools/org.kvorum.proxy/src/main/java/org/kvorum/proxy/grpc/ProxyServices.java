@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy.grpc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Access;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.RpcService;
+import org.kvorum.api.rpc.StreamHandler;
+import org.kvorum.api.rpc.UnaryReply;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.KvorumClient;
+import org.kvorum.client.rpc.ChannelSource;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
+
+/** All services of etcd, as a proxy answers them: from memory where it can, otherwise by the cluster. Thread-safe. */
+final class ProxyServices implements AutoCloseable {
+    /** The time for the calls with which the proxy keeps its leases and its registration. */
+    private static final Duration OWN_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Upstream upstream;
+    private final KvorumClient client;
+    private final HealthChecks health;
+    private final KvProxy cached;
+    private final Calls keys;
+    private final WatchProxy watches;
+    private final @Nullable Leasing leasing;
+    private final @Nullable ProxyRegistry registry;
+
+    /**
+     * The treatment of keys and members.
+     *
+     * @param namespace a prefix for all keys; may be empty
+     * @param leasingPrefix where proxies keep leasing keys; empty for no leasing
+     * @param ordersReads whether a serializable read must not be older than an earlier answer
+     */
+    record Settings(String namespace, String leasingPrefix, boolean ordersReads, ProxyRegistry.Settings registry) {}
+
+    /** Creates the services. The scheduler must run one task at a time. The caller closes it, and the channels. */
+    ProxyServices(Settings settings, ChannelSource cluster, Scheduler scheduler, Metrics metrics) {
+        var namespace = ByteString.copyFromUtf8(settings.namespace());
+        var rpc = new RpcClient(
+                namespace.isEmpty() ? cluster : new Namespace(namespace, cluster), Credentials.NONE, scheduler);
+        this.upstream = new Upstream(rpc);
+        this.client = KvorumClient.over(rpc, OWN_TIMEOUT);
+        var clusterWatches = new ClusterWatches(upstream, scheduler);
+        this.health = new HealthChecks(upstream, clusterWatches, scheduler);
+        var leasingPrefix = ByteString.copyFromUtf8(settings.leasingPrefix());
+        this.leasing = leasingPrefix.isEmpty()
+                ? null
+                : new Leasing(upstream, client.leases(), clusterWatches, scheduler, leasingPrefix);
+        this.cached = new KvProxy(leasing == null ? upstream : leasing, scheduler, metrics);
+        this.keys = settings.ordersReads() ? new Ordering(cached) : cached;
+        this.watches = new WatchProxy(clusterWatches, metrics);
+        this.registry = settings.registry().url().isEmpty()
+                ? null
+                : new ProxyRegistry(upstream, client, scheduler, settings.registry());
+    }
+
+    /** Returns the services for a server. */
+    List<RpcService> all() {
+        return Protobuf.SERVICES.stream()
+                .<RpcService>map(service -> new Service(
+                        service.getFullName(),
+                        service.getMethods().stream().map(this::method).toList()))
+                .toList();
+    }
+
+    private record Service(String name, List<RpcMethod> methods) implements RpcService {}
+
+    private RpcMethod method(MethodDescriptor descriptor) {
+        var method = Method.find(Protobuf.path(descriptor)).orElseThrow();
+        if (descriptor.isServerStreaming()) {
+            StreamHandler handler = (context, responses) -> open(method, Identity.of(context), responses);
+            return descriptor.isClientStreaming()
+                    ? new RpcMethod.Bidirectional(method.name(), Access.EVERYBODY, handler)
+                    : new RpcMethod.ServerStreaming(method.name(), Access.EVERYBODY, handler);
+        }
+        var calls = calls(method);
+        return new RpcMethod.Unary(
+                method.name(),
+                Access.EVERYBODY,
+                (context, request, reply) -> answer(calls.call(method, Identity.of(context), request), context, reply));
+    }
+
+    /** Opens a stream of a client. */
+    RequestStream open(Method method, Identity identity, ResponseStream responses) {
+        return method.equals(Method.WATCH)
+                ? watches.open(identity, responses)
+                : upstream.open(method, identity, responses);
+    }
+
+    /** Returns what answers the calls of a unary method. */
+    Calls calls(Method method) {
+        if (method.path().startsWith("etcdserverpb.KV/")) {
+            return keys;
+        }
+        if (method.path().startsWith("etcdserverpb.Auth/")) {
+            return cached::changePermissions;
+        }
+        return registry != null && method.equals(Method.MEMBER_LIST)
+                ? (listing, identity, request) -> registry.members()
+                : upstream;
+    }
+
+    private static void answer(CompletableFuture<Bytes> answer, RpcContext context, UnaryReply reply) {
+        context.onCancel(() -> answer.cancel(false));
+        var unused = answer.whenComplete((response, failure) -> {
+            if (failure == null) {
+                reply.send(response);
+            } else {
+                reply.fail(Errors.status(failure));
+            }
+        });
+    }
+
+    /** Returns the checks of this proxy's way to the cluster. */
+    HealthChecks health() {
+        return health;
+    }
+
+    /** Gives up the leases and the registration. Waits at most two seconds for the cluster. */
+    @Override
+    public void close() {
+        if (registry != null) {
+            registry.close();
+        }
+        if (leasing != null) {
+            leasing.close();
+        }
+        client.close();
+    }
+}
