@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +22,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.proto.etcdserverpb.Compare;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
@@ -44,7 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Leasing implements Calls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
-    private static final ByteString REVOKE = ByteString.copyFromUtf8("REVOKE");
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final int KEYS_MAX = 100_000;
@@ -60,7 +59,7 @@ final class Leasing implements Calls, AutoCloseable {
     private final Leases leases;
     private final ClusterWatches watches;
     private final Scheduler scheduler;
-    private final ByteString prefix;
+    private final LeasingKeys leasingKeys;
     private @Nullable HeldLease lease;
     private @Nullable ResumingWatch monitor;
     private boolean monitored;
@@ -71,6 +70,9 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** The time until which a key must not be kept. */
     private final Map<ByteString, Long> pauses = new HashMap<>();
+
+    /** The keys whose leasing key this proxy is deleting, with the number of requests. They must not be kept. */
+    private final Map<ByteString, Integer> releasing = new HashMap<>();
 
     /** Complete when the leasing key is deleted. */
     private final Map<ByteString, CompletableFuture<Void>> releases = new HashMap<>();
@@ -100,7 +102,7 @@ final class Leasing implements Calls, AutoCloseable {
         this.leases = leases;
         this.watches = watches;
         this.scheduler = scheduler;
-        this.prefix = prefix;
+        this.leasingKeys = new LeasingKeys(prefix);
         holdLease();
         monitor();
     }
@@ -132,7 +134,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Watches the leasing keys. Until that works, no value is kept. */
     private synchronized void monitor() {
-        var request = WatchCreateRequest.newBuilder().setKey(prefix).setRangeEnd(Namespace.end(prefix));
+        var request = WatchCreateRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
         monitor = watches.open(Identity.PROXY, request.build(), new ClusterWatches.Receiver() {
             @Override
             public void received(WatchResponse response) {
@@ -167,7 +169,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Gives back the leasing keys that were revoked while nobody was watching. */
     private void releaseRevoked() {
-        var request = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(Namespace.end(prefix));
+        var request = RangeRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
         var unused = upstream.ask(Method.RANGE, request.build(), RangeResponse.getDefaultInstance())
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
@@ -183,12 +185,11 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Returns whether this proxy owns the leasing key, and another one wants to write. */
     private boolean isRevoked(KeyValue leasingKey) {
-        return leasingKey.getValue().equals(REVOKE) && leasingKey.getLease() == leaseId();
+        return leasingKey.getValue().equals(LeasingKeys.REVOKE) && leasingKey.getLease() == leaseId();
     }
 
     private synchronized void forgetAll() {
-        keys.values().forEach(Held::forget);
-        keys.clear();
+        List.copyOf(keys.keySet()).forEach(this::drop);
     }
 
     private void changed(Event event) {
@@ -196,7 +197,7 @@ final class Leasing implements Calls, AutoCloseable {
         if (event.getType() == Event.EventType.DELETE) {
             CompletableFuture<Void> released;
             synchronized (this) {
-                drop(leasingKey.substring(prefix.size()));
+                drop(leasingKeys.keyOf(leasingKey));
                 released = releases.remove(leasingKey);
             }
             if (released != null) {
@@ -207,10 +208,15 @@ final class Leasing implements Calls, AutoCloseable {
         }
     }
 
+    /** Forgets a key. Its running writes stay known, because they may still use a leasing key that exists. */
     private synchronized void drop(ByteString key) {
-        var held = keys.remove(key);
+        var held = keys.get(key);
         if (held != null) {
             held.forget();
+            held.owned = 0;
+            if (held.writers == 0) {
+                keys.remove(key);
+            }
         }
     }
 
@@ -225,22 +231,34 @@ final class Leasing implements Calls, AutoCloseable {
 
     private boolean isPaused(ByteString key) {
         var end = pauses.get(key);
-        return end != null && scheduler.nanos() - end < 0;
+        return releasing.containsKey(key) || (end != null && scheduler.nanos() - end < 0);
     }
 
-    /** Gives a leasing key back. */
     private void release(KeyValue leasingKey) {
-        var key = leasingKey.getKey().substring(prefix.size());
-        pause(key);
-        drop(key);
-        var request = TxnRequest.newBuilder()
-                .addCompare(createdBefore(KeySpan.of(leasingKey.getKey()), leasingKey.getModRevision() + 1))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leasingKey.getKey())));
-        var unused = upstream.ask(Method.TXN, request.build(), TxnResponse.getDefaultInstance())
+        release(leasingKeys.keyOf(leasingKey.getKey()), leasingKey.getCreateRevision());
+    }
+
+    /** Gives back the leasing key of a key, unless it was created after the revision. */
+    private void release(ByteString key, long revision) {
+        long owner;
+        synchronized (this) {
+            pause(key);
+            drop(key);
+            releasing.merge(key, 1, Integer::sum);
+            owner = leaseId();
+        }
+        delete(key, revision, owner);
+    }
+
+    private void delete(ByteString key, long revision, long owner) {
+        var unused = upstream.ask(Method.TXN, leasingKeys.delete(key, revision), TxnResponse.getDefaultInstance())
                 .whenComplete((response, failure) -> {
-                    if (failure != null && leasingKey.getLease() == leaseId()) {
-                        later(() -> release(leasingKey));
+                    if (failure != null && owner != 0 && owner == leaseId()) {
+                        later(() -> delete(key, revision, owner));
+                        return;
+                    }
+                    synchronized (this) {
+                        releasing.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
                     }
                 });
     }
@@ -325,23 +343,7 @@ final class Leasing implements Calls, AutoCloseable {
             }
             changes = held.changes;
         }
-        var leasingKey = KeySpan.of(prefix.concat(key));
-        var read = RequestOp.newBuilder().setRequestRange(request);
-        var acquisition = TxnRequest.newBuilder()
-                .addCompare(createdBefore(leasingKey, 1))
-                // a key with a lease can disappear without a write
-                .addCompare(Compare.newBuilder()
-                        .setKey(key)
-                        .setTarget(Compare.CompareTarget.LEASE)
-                        .setResult(Compare.CompareResult.EQUAL)
-                        .setLease(0))
-                .addSuccess(read)
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(
-                                PutRequest.newBuilder().setKey(leasingKey.key()).setLease(owner)))
-                .addFailure(read)
-                .addFailure(reading(leasingKey));
-        return upstream.call(Method.TXN, identity, Protobuf.encode(acquisition.build()))
+        return upstream.call(Method.TXN, identity, Protobuf.encode(leasingKeys.acquire(request, owner)))
                 .thenApply(answer -> acquired(
                         Protobuf.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
     }
@@ -349,13 +351,13 @@ final class Leasing implements Calls, AutoCloseable {
     private Bytes acquired(TxnResponse response, Identity identity, long owner, Held held, long changes) {
         long owned = response.getHeader().getRevision();
         if (!response.getSucceeded()) {
-            var leasingKeys = response.getResponses(1).getResponseRange().getKvsList();
-            boolean own = !leasingKeys.isEmpty()
+            var found = response.getResponses(1).getResponseRange().getKvsList();
+            boolean own = !found.isEmpty()
                     && response.getResponses(0).getResponseRange().getKvsList().stream()
                             .allMatch(pair -> pair.getLease() == 0)
-                    && leasingKeys.get(0).getLease() == owner
-                    && !leasingKeys.get(0).getValue().equals(REVOKE);
-            owned = own ? leasingKeys.get(0).getCreateRevision() : 0;
+                    && found.get(0).getLease() == owner
+                    && !found.get(0).getValue().equals(LeasingKeys.REVOKE);
+            owned = own ? found.get(0).getCreateRevision() : 0;
         }
         RangeResponse value = response.getResponses(0).getResponseRange().toBuilder()
                 .setHeader(response.getHeader())
@@ -375,19 +377,46 @@ final class Leasing implements Calls, AutoCloseable {
 
     private CompletableFuture<Bytes> written(
             Identity identity, RequestOp operation, Function<TxnResponse, Bytes> answer) {
-        var spans = KeySpan.written(operation);
-        var touched = new HashSet<Held>();
-        var result = new CompletableFuture<TxnResponse>();
-        attempt(identity, operation, spans, touched, result);
-        var unused = result.whenComplete((response, failure) -> {
+        var write = new Write(identity, operation);
+        attempt(write);
+        return Calls.linked(write.result, write.result.whenComplete((response, failure) -> ended(write, failure)).thenApply(answer));
+    }
+
+    /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */
+    private static final class Write {
+        private final Identity identity;
+        private final RequestOp operation;
+        private final List<KeySpan> spans;
+        private final CompletableFuture<TxnResponse> result = new CompletableFuture<>();
+
+        /** The keys in which it counts as a writer. */
+        private final Set<Held> touched = new HashSet<>();
+
+        /** The keys that it may write because this proxy owns their leasing key, with the revision of that. */
+        private final Map<ByteString, Long> owned = new LinkedHashMap<>();
+
+        Write(Identity identity, RequestOp operation) {
+            this.identity = identity;
+            this.operation = operation;
+            this.spans = KeySpan.written(operation);
+        }
+    }
+
+    private void ended(Write write, @Nullable Throwable failure) {
+        if (failure != null && Errors.of(failure).isIndeterminate()) {
+            // The write may still happen, at any time while these leasing keys exist.
+            Map<ByteString, Long> owned;
             synchronized (this) {
-                touched.forEach(held -> {
-                    held.writers--;
-                    held.changes++;
-                });
+                owned = new LinkedHashMap<>(write.owned);
             }
-        });
-        return Calls.linked(result, result.thenApply(answer));
+            owned.forEach(this::release);
+        }
+        synchronized (this) {
+            for (var held : write.touched) {
+                held.writers--;
+                held.changes++;
+            }
+        }
     }
 
     private List<Held> within(KeySpan span) {
@@ -401,31 +430,29 @@ final class Leasing implements Calls, AutoCloseable {
         return List.copyOf((span.isOpen() ? keys.tailMap(span.key()) : keys.subMap(span.key(), span.end())).values());
     }
 
-    private void attempt(
-            Identity identity,
-            RequestOp operation,
-            List<KeySpan> spans,
-            Set<Held> touched,
-            CompletableFuture<TxnResponse> result) {
+    private void attempt(Write write) {
+        var result = write.result;
+        var request = TxnRequest.newBuilder().addSuccess(write.operation);
         synchronized (this) {
             if (result.isDone()) {
                 return;
             }
-            // also the keys that were read since the last attempt
-            spans.stream()
-                    .flatMap(span -> within(span).stream())
-                    .filter(touched::add)
-                    .forEach(held -> {
+            for (var span : write.spans) {
+                // also the keys that were read since the last attempt
+                for (var held : within(span)) {
+                    if (write.touched.add(held)) {
                         held.writers++;
                         held.forget();
-                    });
+                    }
+                }
+                long owned = owned(span);
+                if (owned != 0) {
+                    write.owned.put(span.key(), owned);
+                }
+                leasingKeys.guard(request, span, owned);
+            }
         }
-        var request = TxnRequest.newBuilder().addSuccess(operation);
-        for (var span : spans) {
-            var leasing = leasing(span);
-            request.addCompare(createdBefore(leasing, owned(span) + 1)).addFailure(reading(leasing));
-        }
-        var unused = upstream.call(Method.TXN, identity, Protobuf.encode(request.build()))
+        var unused = upstream.call(Method.TXN, write.identity, Protobuf.encode(request.build()))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
@@ -444,64 +471,29 @@ final class Leasing implements Calls, AutoCloseable {
                     var timeout = scheduler.schedule(RETRY_PAUSE, () -> retry.complete(null));
                     var unusedRetry = retry.thenRun(() -> {
                         timeout.cancel();
-                        attempt(identity, operation, spans, touched, result);
+                        attempt(write);
                     });
                 });
     }
 
-    private synchronized long owned(KeySpan span) {
+    private long owned(KeySpan span) {
         var held = span.isSingle() ? keys.get(span.key()) : null;
         return held == null ? 0 : held.owned;
     }
 
     /** Requests that the owner of a leasing key deletes it. The future completes when that has happened. */
     private CompletableFuture<Void> revoke(KeyValue leasingKey) {
-        pause(leasingKey.getKey().substring(prefix.size()));
+        pause(leasingKeys.keyOf(leasingKey.getKey()));
         CompletableFuture<Void> released;
         synchronized (this) {
             released = releases.computeIfAbsent(leasingKey.getKey(), key -> new CompletableFuture<>());
         }
         if (leasingKey.getLease() == leaseId()) {
             release(leasingKey);
-        } else if (!leasingKey.getValue().equals(REVOKE)) {
-            var request = TxnRequest.newBuilder()
-                    .addCompare(Compare.newBuilder()
-                            .setKey(leasingKey.getKey())
-                            .setTarget(Compare.CompareTarget.CREATE)
-                            .setResult(Compare.CompareResult.EQUAL)
-                            .setCreateRevision(leasingKey.getCreateRevision()))
-                    .addSuccess(RequestOp.newBuilder()
-                            .setRequestPut(PutRequest.newBuilder()
-                                    .setKey(leasingKey.getKey())
-                                    .setValue(REVOKE)
-                                    .setIgnoreLease(true)));
-            var unused = upstream.ask(Method.TXN, request.build(), TxnResponse.getDefaultInstance());
+        } else if (!leasingKey.getValue().equals(LeasingKeys.REVOKE)) {
+            var unused = upstream.ask(Method.TXN, LeasingKeys.revoke(leasingKey), TxnResponse.getDefaultInstance());
         }
         return released;
-    }
-
-    private KeySpan leasing(KeySpan span) {
-        if (span.isSingle()) {
-            return KeySpan.of(prefix.concat(span.key()));
-        }
-        return new KeySpan(
-                prefix.concat(span.key()), span.isOpen() ? Namespace.end(prefix) : prefix.concat(span.end()));
-    }
-
-    private static RequestOp.Builder reading(KeySpan span) {
-        return RequestOp.newBuilder()
-                .setRequestRange(RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()));
-    }
-
-    /** Compares the revisions in which keys were created. A missing key has the revision 0. */
-    private static Compare createdBefore(KeySpan span, long revision) {
-        return Compare.newBuilder()
-                .setKey(span.key())
-                .setRangeEnd(span.end())
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setResult(Compare.CompareResult.LESS)
-                .setCreateRevision(revision)
-                .build();
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.proxy.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +38,6 @@ import org.kvorum.proto.etcdserverpb.WatchRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
-import com.google.protobuf.Message;
 
 /** The keys, leases and watches of a cluster, as far as a proxy uses them. Each request takes effect at once. */
 final class ModelCluster implements RpcChannel {

@@ -57,7 +57,8 @@ final class ProxySimulationTest {
     private record Node(SimEnvironment machine, EventLoop loop, LossyChannel channel, ProxyServices services) {}
 
     static LongStream seeds() {
-        return LongStream.range(0, 20);
+        // With the last one, a late event arrives during a write.
+        return LongStream.concat(LongStream.range(0, 20), LongStream.of(224));
     }
 
     ProxySimulationTest(long seed) {

@@ -197,13 +197,16 @@ final class ProxyTest {
     @Test
     void reportsTheHealthOfTheCluster() throws Exception {
         try (var cluster = new ProxyFixture(folder, 1)) {
-            int port = port(cluster.proxy());
+            var proxy = cluster.proxy();
+            int port = port(proxy);
             for (var path : new String[] {"/health", "/proxy/health"}) {
                 assertThat(page(port, path).body()).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
             }
             assertThat(page(port, "/metrics").body()).contains("etcd_server_has_leader 1");
             assertThat(page(port, "/v3/kv/range").statusCode()).isEqualTo(404);
             cluster.members.get(0).close();
+            var client = cluster.client(proxy);
+            assertThatThrownBy(() -> get(client, "a", false)).hasMessageStartingWith("UNAVAILABLE: ");
             var unhealthy = page(port, "/health");
             assertThat(unhealthy.statusCode()).isEqualTo(503);
             assertThat(unhealthy.body()).startsWith("{\"health\":\"false\",\"reason\":\"GET ERROR:");
@@ -214,6 +217,7 @@ final class ProxyTest {
     @Test
     void contradictingFlagsAreExplained() {
         assertThat(mistake("--resolver-prefix=x")).contains("--resolver-ttl");
+        assertThat(mistake("--tls-min-version=1")).contains("unexpected TLS version");
         assertThat(mistake("--cert=x")).contains("--cert and --key need each other");
         assertThat(mistake("--listen-addr=nonsense")).contains("nonsense");
         assertThat(mistake("--trusted-ca-file=x")).contains("cert-file");
