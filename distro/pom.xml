@@ -347,6 +347,7 @@
                   </manifest>
                 </jar>
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
+                <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/proxy/picocli.jar"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs for gRPC -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
