@@ -25,7 +25,7 @@ import org.kvorum.command.KeyRange;
  *    +------------------------------- deleted <--------------------------------+
  * </pre>
  *
- * If a compaction has removed revisions that it has not seen, it looks again.
+ * If a compaction has removed revisions while its watch was interrupted, it looks again.
  */
 final class Observer implements RequestStream, ResumingWatch.Listener {
     private final LocalClient client;
@@ -117,7 +117,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
 
     @Override
     public void received(WatchResponse response) {
-        if (response.compactRevision() > 0) {
+        if (response.compactRevision() > 0 && watch != null && watch.isResumed()) {
             look();
         } else if (response.canceled()) {
             end();

@@ -169,7 +169,7 @@ final class ElectionServiceTest {
         var leader = won(campaign(0, "one")).getLeader();
         assertThat(leader.getLease()).isPositive();
         proclaim(leader.toBuilder().setLease(0).build(), "two");
-        assertThat(member.leases().lessor().size()).isEqualTo(2);
+        assertThat(member.lessor().size()).isEqualTo(2);
     }
 
     private static List<String> seen(Call call) throws Exception {

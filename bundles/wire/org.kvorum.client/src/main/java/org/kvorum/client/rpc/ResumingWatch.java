@@ -39,6 +39,7 @@ public final class ResumingWatch implements AutoCloseable {
     private final SerialExecutor serial;
 
     private volatile boolean over;
+    private volatile boolean resumed;
     private @Nullable Call call;
     private long next;
     private long clusterId;
@@ -107,6 +108,11 @@ public final class ResumingWatch implements AutoCloseable {
     /** Asks the server for a message with the revision up to which all changes were reported. */
     public void requestProgress() {
         request(stream -> stream.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes()));
+    }
+
+    /** Returns whether the watch has lost a stream. */
+    public boolean isResumed() {
+        return resumed;
     }
 
     /** Tells that the listener is ready again. */
@@ -178,7 +184,9 @@ public final class ResumingWatch implements AutoCloseable {
         requests.cancelled();
         call = null;
         boolean again = source.retry(requests, reason, failures++, () -> serial.execute(this::open));
-        if (!again) {
+        if (again) {
+            resumed = true;
+        } else {
             over = true;
         }
         return again;

@@ -154,9 +154,10 @@ public final class LockQueue {
 
         @Override
         public void received(WatchResponse response) {
-            if (response.canceled()) {
+            // As in etcd, a compaction ends the wait, unless it was possible only because of an interruption.
+            if (response.canceled() && !(response.compactRevision() > 0 && watch != null && watch.isResumed())) {
                 ended(response.error());
-            } else if (!response.events().isEmpty()) {
+            } else if (response.canceled() || !response.events().isEmpty()) {
                 stopWatching();
                 look();
             }
