@@ -31,6 +31,11 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.itests.support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

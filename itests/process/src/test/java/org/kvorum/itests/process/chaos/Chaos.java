@@ -82,14 +82,16 @@ final class Chaos {
             var rest = new Rest(1, List.of(), List.of());
             int number = 0;
             do {
-                rest = round(++number, cluster, endpoints, faults, rest);
+                try (var java = new JavaClient(endpoints)) {
+                    rest = round(++number, cluster, endpoints, java, faults, rest);
+                }
             } while (clock.now() < end);
             progress.accept(
                     "clean: " + number + " rounds, " + counts + "; what happened: " + new TreeMap<>(faults.happened()));
         }
     }
 
-    private Rest round(int number, KvorumCluster cluster, Endpoints endpoints, Faults faults, Rest before)
+    private Rest round(int number, KvorumCluster cluster, Endpoints endpoints, JavaClient java, Faults faults, Rest before)
             throws Exception {
         var recorder = new HistoryRecorder(before.revision, before.kvs);
         before.open.forEach(
@@ -99,8 +101,9 @@ final class Chaos {
         var clients = new ArrayList<LoadClient>();
         var watchers = new ArrayList<WatchClient>();
         for (int i = 0; i < LOAD_CLIENTS; i++) {
-            clients.add(new LoadClient(number * 100 + i, random.nextLong(), endpoints, recorder, clock, counts));
+            clients.add(new LoadClient(number * 100 + i, random.nextLong(), endpoints, recorder, clock, counts, i % 2 == 0 ? null : java));
         }
+        var javaWatch = java.watch(number * 100 + 99, before.revision + 1, recorder, clock);
         for (int i = 0; i < WATCH_CLIENTS; i++) {
             var range = i == 0 ? KeyRange.prefix(LoadClient.PREFIX) : range(i);
             watchers.add(new WatchClient(
@@ -130,6 +133,7 @@ final class Chaos {
             long revision = ends.get(0).revision();
             watchers.forEach(watcher -> watcher.finish(revision));
             join(watchThreads);
+            javaWatch.accept(revision);
             checkHashes(cluster, revision);
         } catch (Exception | AssertionError e) {
             clients.forEach(LoadClient::stop);

@@ -34,7 +34,7 @@ import org.kvorum.itests.process.MemberProcess;
 
 /**
  * A client that sends one request after the other to one member and records requests and results, without retries. If
- * the member does not answer, it changes to another one. Runs on its own thread.
+ * the member does not answer, it changes to another one. With a {@link JavaClient}, its requests for keys go there instead. Runs on its own thread.
  */
 final class LoadClient implements Runnable {
     /** The prefix of all keys that the clients of a run use. */
@@ -52,12 +52,14 @@ final class LoadClient implements Runnable {
     private final Clock clock;
     private final Counts counts;
     private final List<Long> leases = new ArrayList<>();
+    private final @Nullable JavaClient java;
     private ManagedChannel channel;
     private volatile boolean stopped;
     private long lastRevision;
     private long valuesUsed;
 
-    LoadClient(int number, long seed, Endpoints endpoints, HistoryRecorder recorder, Clock clock, Counts counts) {
+    LoadClient(int number, long seed, Endpoints endpoints, HistoryRecorder recorder, Clock clock, Counts counts, @Nullable JavaClient java) {
+        this.java = java;
         this.number = number;
         this.random = new Random(seed);
         this.endpoints = endpoints;
@@ -170,7 +172,7 @@ final class LoadClient implements Runnable {
     /** Returns whether there was an answer. */
     private boolean ask(Request request) {
         int id = recorder.invoke(number, clock.now(), request);
-        Outcome outcome = outcome(request);
+        Outcome outcome = java == null ? outcome(request) : java.send(request).orElseGet(() -> outcome(request));
         recorder.complete(id, clock.now(), outcome);
         counts.note(outcome);
         if (outcome instanceof Outcome.Done done) {

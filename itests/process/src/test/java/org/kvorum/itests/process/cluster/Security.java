@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.cluster;
 
+import org.kvorum.client.KvorumClient;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -79,6 +80,13 @@ public final class Security {
     /** Adds what a client of this host needs. */
     public static ClientBuilder apply(ClientBuilder builder, String host) {
         return ENABLED ? builder.sslContext(Certificates.CLIENT).authority(host) : builder;
+    }
+
+    /** Adds what Kvorum's client needs. */
+    public static KvorumClient.Builder apply(KvorumClient.Builder builder) {
+        return ENABLED
+                ? builder.trustedCa(Certificates.AUTHORITY.file()).certificate(Certificates.ROOT.certificateFile(), Certificates.ROOT.keyFile())
+                : builder;
     }
 
     /** Adds what a channel needs. */

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Condition;
+import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.Put;
+import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.WatchRequest;
+import org.kvorum.client.KvorumClient;
+import org.kvorum.client.recipe.CompareAndSet;
+import org.kvorum.client.recipe.Election;
+import org.kvorum.client.recipe.PrefixCache;
+import org.kvorum.client.recipe.ServiceDiscovery;
+
+/** The code that docs/extend/client.md shows. */
+@SuppressWarnings("try") // a registration is held and not asked anything
+final class PageTest {
+    private Server server;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        server = new Server(false, directory, "http://127.0.0.1:PORT");
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @Test
+    void findsServices() throws Exception {
+        var endpoints = server.url();
+        var changes = new LinkedBlockingQueue<List<String>>();
+        try (Client client = KvorumClient.connect(endpoints)) {
+            // Each instance announces itself. If it dies, its address is gone after ten seconds.
+            var ttl = Duration.ofSeconds(10);
+            var me = ServiceDiscovery.register(client, "shop", "10.0.0.7:8080", ttl).join();
+
+            // Each caller follows the live instances, and hears of every change.
+            var shop = ServiceDiscovery.open(client, "shop", changes::add).join();
+            List<String> addresses = shop.addresses();
+
+            // An instance that stops in good order is gone at once.
+            me.close();
+            assertThat(addresses).containsExactly("10.0.0.7:8080").isEqualTo(changes.take());
+            assertThat(changes.take()).isEmpty();
+        }
+    }
+
+    @Test
+    void usesTheServices() throws Exception {
+        var listener = new Heard();
+        try (var client = KvorumClient.connect(server.url())) {
+            var kv = client.keyValue();
+            kv.put("conf/limit", "10").join();
+            List<Entry> all = kv.get(Get.prefix("conf/").limit(100)).join().entries();
+            var claim = Txn.when(Condition.absent("owner")).then(Put.of("owner", "me"));
+            boolean mine = kv.txn(claim).join().succeeded();
+
+            var watching = client.watch().watch(WatchRequest.prefix("conf/"), listener);
+
+            var ttl = Duration.ofSeconds(10);
+            var lease = client.leases().hold(ttl).join();
+            kv.put(Put.of("alive/me", "yes").lease(lease.id())).join();
+
+            try (var lock = client.locks().lock("nightly-job", ttl).join()) {
+                long fencingToken = lock.revision();
+                kv.txn(Txn.when(lock.isHeld()).then(Put.of("conf/limit", "20"))).join();
+                assertThat(fencingToken).isPositive();
+            }
+
+            var leader = new Election(client, "primary").campaign("node1", ttl).join();
+            var conf = PrefixCache.open(client, "conf/").join();
+            CompareAndSet.update(kv, "log", old -> old.orElse("") + "one more;").join();
+
+            assertThat(all).extracting(Entry::text).containsExactly("10");
+            assertThat(mine).isTrue();
+            listener.expect("limit=20");
+            assertThat(conf.get("conf/limit").map(Entry::text)).contains("20");
+            leader.close();
+            watching.close();
+        }
+    }
+}
