@@ -21,9 +21,7 @@ public final class SrvOptions {
             description = "Suffix of the service names in the SRV records.")
     private String suffix = "";
 
-    @Option(
-            names = "--insecure-discovery",
-            description = "Accept SRV records of members without TLS.")
+    @Option(names = "--insecure-discovery", description = "Accept SRV records of members without TLS.")
     private boolean insecure;
 
     /** Creates the options. */
@@ -41,10 +39,11 @@ public final class SrvOptions {
      */
     public List<NameServer.ClientEndpoint> find() {
         try {
-            return NameServer.ofSystem().clientEndpoints(domain, suffix, insecure, url -> LoggerFactory.getLogger(SrvOptions.class)
-                .atWarn()
-                .addKeyValue("endpoint", url)
-                .log("ignored an endpoint without TLS"));
+            return NameServer.ofSystem()
+                    .clientEndpoints(domain, suffix, insecure, url -> LoggerFactory.getLogger(SrvOptions.class)
+                            .atWarn()
+                            .addKeyValue("endpoint", url)
+                            .log("ignored an endpoint without TLS"));
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -128,7 +128,8 @@ public final class StartCommand implements Callable<Integer> {
 
     private static SocketTls certificates(Path authorities, InstantSource clock) throws IOException {
         try {
-            return new SocketTls(ConnectionOptions.tls(new TlsFiles("", "", authorities.toString(), ""), "", false), clock);
+            return new SocketTls(
+                    ConnectionOptions.tls(new TlsFiles("", "", authorities.toString(), ""), "", false), clock);
         } catch (IOException e) {
             throw new IOException("cannot read the CA certificates in " + authorities + ": " + e.getMessage(), e);
         }

@@ -19,16 +19,28 @@ import picocli.CommandLine.Option;
 final class ClusterOptions {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    @Option(names = "--endpoints", paramLabel = "URL", split = ",", defaultValue = "127.0.0.1:2379", description = "The members, separated by commas (default ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--endpoints",
+            paramLabel = "URL",
+            split = ",",
+            defaultValue = "127.0.0.1:2379",
+            description = "The members, separated by commas (default ${DEFAULT-VALUE}).")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--endpoints-auto-sync-interval", paramLabel = "DURATION", description = "How often to ask the cluster for its current members (default: never).")
+    @Option(
+            names = "--endpoints-auto-sync-interval",
+            paramLabel = "DURATION",
+            description = "How often to ask the cluster for its current members (default: never).")
     private Duration syncInterval = Duration.ZERO;
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "CA certificates for the members' certificates.")
     private String authorities = "";
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "Certificate of the proxy for the members. It must not name a user (common name)," + " because all clients would be that user.")
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "Certificate of the proxy for the members. It must not name a user (common name),"
+                    + " because all clients would be that user.")
     private String certificate = "";
 
     @Option(names = "--key", paramLabel = "FILE", description = "The private key of that certificate.")
@@ -37,16 +49,25 @@ final class ClusterOptions {
     @Option(names = "--insecure-skip-tls-verify", description = "Accept any certificate of a member. Only for tests.")
     private boolean anyCertificate;
 
-    @Option(names = "--dial-keepalive-time", paramLabel = "DURATION", description = "How often the connection to a member is checked (default: never).")
+    @Option(
+            names = "--dial-keepalive-time",
+            paramLabel = "DURATION",
+            description = "How often the connection to a member is checked (default: never).")
     private Duration pingInterval = Duration.ZERO;
 
-    @Option(names = "--dial-keepalive-timeout", paramLabel = "DURATION", description = "Close a connection without an answer after this time (default 20s).")
+    @Option(
+            names = "--dial-keepalive-timeout",
+            paramLabel = "DURATION",
+            description = "Close a connection without an answer after this time (default 20s).")
     private Duration pingTimeout = Duration.ofSeconds(20);
 
     @Option(names = "--permit-without-stream", description = "Also check connections without calls.")
     private boolean pingsWhenIdle;
 
-    @Option(names = "--max-recv-bytes", paramLabel = "BYTES", description = "Largest answer (default ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--max-recv-bytes",
+            paramLabel = "BYTES",
+            description = "Largest answer (default ${DEFAULT-VALUE}).")
     private long responseBytesMax = Integer.MAX_VALUE;
 
     /**

@@ -95,8 +95,9 @@ final class ClusterWatches {
             boolean over = !((SharedStream.Share) ended).lost
                     || switch (reason.code()) {
                         case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT -> true;
-                        default -> identity.requiresLeader()
-                                && (reason.text().equals(ErrorCode.NO_LEADER.text()) || failures >= ATTEMPTS_MAX);
+                        default ->
+                            identity.requiresLeader()
+                                    && (reason.text().equals(ErrorCode.NO_LEADER.text()) || failures >= ATTEMPTS_MAX);
                     };
             if (!over) {
                 scheduler.schedule(RETRY_PAUSE, reopen);
@@ -211,7 +212,8 @@ final class ClusterWatches {
                     streams.remove(identity, SharedStream.this);
                     requests.cancelled();
                 } else {
-                    request(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+                    request(WatchRequest.newBuilder()
+                            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
                 }
             }
         }

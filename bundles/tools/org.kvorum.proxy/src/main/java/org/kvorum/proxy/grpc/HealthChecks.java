@@ -22,7 +22,10 @@ record HealthChecks(Calls cluster, ClusterWatches watches, Scheduler scheduler) 
     /** Reads a key. */
     CompletableFuture<String> read() {
         var result = within(READ_TIMEOUT, "GET ERROR:context deadline exceeded");
-        var call = cluster.call(Method.RANGE, Identity.PROXY, Protobuf.encode(RangeRequest.newBuilder().setKey(KEY).build()));
+        var call = cluster.call(
+                Method.RANGE,
+                Identity.PROXY,
+                Protobuf.encode(RangeRequest.newBuilder().setKey(KEY).build()));
         var unused = call.whenComplete((response, failure) -> {
             // without permission there is also an answer
             boolean answered = failure == null || Errors.of(failure).status() == StatusCode.PERMISSION_DENIED;

@@ -111,7 +111,9 @@ final class Leasing implements Calls, AutoCloseable {
     private void holdLease() {
         var unused = leases.hold(TTL).whenComplete((granted, failure) -> {
             if (failure != null) {
-                LOG.atWarn().addKeyValue("error", Errors.of(failure).getMessage()).log("failed to get a lease");
+                LOG.atWarn()
+                        .addKeyValue("error", Errors.of(failure).getMessage())
+                        .log("failed to get a lease");
                 later(this::holdLease);
                 return;
             }
@@ -134,7 +136,8 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Watches the leasing keys. Until that works, no value is kept. */
     private synchronized void monitor() {
-        var request = WatchCreateRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
+        var request =
+                WatchCreateRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
         monitor = watches.open(Identity.PROXY, request.build(), new ClusterWatches.Receiver() {
             @Override
             public void received(WatchResponse response) {
@@ -379,7 +382,11 @@ final class Leasing implements Calls, AutoCloseable {
             Identity identity, RequestOp operation, Function<TxnResponse, Bytes> answer) {
         var write = new Write(identity, operation);
         attempt(write);
-        return Calls.linked(write.result, write.result.whenComplete((response, failure) -> ended(write, failure)).thenApply(answer));
+        return Calls.linked(
+                write.result,
+                write.result
+                        .whenComplete((response, failure) -> ended(write, failure))
+                        .thenApply(answer));
     }
 
     /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */

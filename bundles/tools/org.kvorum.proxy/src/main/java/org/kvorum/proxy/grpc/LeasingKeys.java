@@ -63,17 +63,17 @@ record LeasingKeys(ByteString prefix) {
 
     /** Asks the owner of a leasing key to delete it. */
     static TxnRequest revoke(KeyValue leasingKey) {
-            var request = TxnRequest.newBuilder()
-                    .addCompare(Compare.newBuilder()
-                            .setKey(leasingKey.getKey())
-                            .setTarget(Compare.CompareTarget.CREATE)
-                            .setResult(Compare.CompareResult.EQUAL)
-                            .setCreateRevision(leasingKey.getCreateRevision()))
-                    .addSuccess(RequestOp.newBuilder()
-                            .setRequestPut(PutRequest.newBuilder()
-                                    .setKey(leasingKey.getKey())
-                                    .setValue(REVOKE)
-                                    .setIgnoreLease(true)));
+        var request = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(leasingKey.getKey())
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setResult(Compare.CompareResult.EQUAL)
+                        .setCreateRevision(leasingKey.getCreateRevision()))
+                .addSuccess(RequestOp.newBuilder()
+                        .setRequestPut(PutRequest.newBuilder()
+                                .setKey(leasingKey.getKey())
+                                .setValue(REVOKE)
+                                .setIgnoreLease(true)));
         return request.build();
     }
 
@@ -91,8 +91,7 @@ record LeasingKeys(ByteString prefix) {
         if (span.isSingle()) {
             return KeySpan.of(prefix.concat(span.key()));
         }
-        return new KeySpan(
-                prefix.concat(span.key()), span.isOpen() ? end() : prefix.concat(span.end()));
+        return new KeySpan(prefix.concat(span.key()), span.isOpen() ? end() : prefix.concat(span.end()));
     }
 
     private static RequestOp.Builder reading(KeySpan span) {

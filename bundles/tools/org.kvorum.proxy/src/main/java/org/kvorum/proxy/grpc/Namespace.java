@@ -109,7 +109,8 @@ final class Namespace implements ChannelSource {
         private void translate(Bytes message, Descriptor type, UnaryOperator<Message> how, Consumer<Bytes> receiver) {
             Bytes translated;
             try {
-                translated = Protobuf.encode(how.apply(Protobuf.decode(DynamicMessage.getDefaultInstance(type), message)));
+                translated =
+                        Protobuf.encode(how.apply(Protobuf.decode(DynamicMessage.getDefaultInstance(type), message)));
             } catch (RpcException e) {
                 fail(e);
                 cancelled();
@@ -187,7 +188,8 @@ final class Namespace implements ChannelSource {
         return builder.build();
     }
 
-    private void putBelow(Message message, Message.Builder builder, FieldDescriptor key, @Nullable FieldDescriptor end) {
+    private void putBelow(
+            Message message, Message.Builder builder, FieldDescriptor key, @Nullable FieldDescriptor end) {
         var first = (ByteString) message.getField(key);
         var last = end == null ? ByteString.EMPTY : (ByteString) message.getField(end);
         if (first.isEmpty() && last.isEmpty()) {
@@ -230,10 +232,7 @@ final class Namespace implements ChannelSource {
     }
 
     private static void each(
-            Message message,
-            Message.Builder builder,
-            FieldDescriptor field,
-            UnaryOperator<Message> translation) {
+            Message message, Message.Builder builder, FieldDescriptor field, UnaryOperator<Message> translation) {
         if (field.isRepeated()) {
             for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
                 builder.setRepeatedField(field, i, translation.apply((Message) message.getRepeatedField(field, i)));

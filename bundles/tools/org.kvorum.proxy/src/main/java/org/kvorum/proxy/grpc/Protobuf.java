@@ -21,7 +21,8 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
 /** Encodes and decodes the messages that the proxy has to read. All others stay encoded. */
 final class Protobuf {
     /** All services of a cluster. */
-    static final List<ServiceDescriptor> SERVICES = Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+    static final List<ServiceDescriptor> SERVICES = Stream.of(
+                    RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .toList();
 

@@ -55,9 +55,11 @@ final class ProxyPages implements WebPages, AutoCloseable {
             case "/metrics" -> CompletableFuture.supplyAsync(this::clusterMetrics, downloads);
             case "/health" -> health.read().thenApply(ProxyPages::health);
             case "/proxy/metrics" -> CompletableFuture.supplyAsync(() -> ownMetrics(request), scrapes);
-            case "/proxy/health" -> health.read()
-                    .thenCompose(reason -> reason.isEmpty() ? health.watch() : CompletableFuture.completedFuture(reason))
-                    .thenApply(ProxyPages::health);
+            case "/proxy/health" ->
+                health.read()
+                        .thenCompose(
+                                reason -> reason.isEmpty() ? health.watch() : CompletableFuture.completedFuture(reason))
+                        .thenApply(ProxyPages::health);
             default -> CompletableFuture.completedFuture(WebResponse.text(404, "404 page not found\n"));
         };
     }

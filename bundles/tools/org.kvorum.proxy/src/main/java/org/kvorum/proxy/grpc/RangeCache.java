@@ -55,11 +55,7 @@ final class RangeCache {
         this.ticker = ticker;
         this.hits = metrics.counter("etcd_grpc_proxy_cache_hits_total", "Total number of cache hits");
         this.misses = metrics.counter("etcd_grpc_proxy_cache_misses_total", "Total number of cache misses");
-        metrics.gauge(
-                "etcd_grpc_proxy_cache_keys_total",
-                "Total number of keys/ranges cached",
-                List.of(),
-                this::size);
+        metrics.gauge("etcd_grpc_proxy_cache_keys_total", "Total number of keys/ranges cached", List.of(), this::size);
     }
 
     private synchronized int size() {

@@ -8,25 +8,46 @@ import picocli.CommandLine.Option;
 
 /** The flags for the treatment of keys, and for the list of proxies. */
 final class ServiceOptions {
-    @Option(names = "--advertise-client-url", paramLabel = "HOST:PORT", description = "Address of this proxy for clients that ask for the members (default ${DEFAULT-VALUE})." + " If empty, clients get the addresses of the members.")
+    @Option(
+            names = "--advertise-client-url",
+            paramLabel = "HOST:PORT",
+            description = "Address of this proxy for clients that ask for the members (default ${DEFAULT-VALUE})."
+                    + " If empty, clients get the addresses of the members.")
     private String advertisedUrl = "127.0.0.1:23790";
 
-    @Option(names = "--resolver-prefix", paramLabel = "KEY", description = "Register this proxy below this key, so that clients get the addresses of all proxies.")
+    @Option(
+            names = "--resolver-prefix",
+            paramLabel = "KEY",
+            description = "Register this proxy below this key, so that clients get the addresses of all proxies.")
     private String registryPrefix = "";
 
-    @Option(names = "--resolver-ttl", paramLabel = "SECONDS", description = "How long the registration remains after the proxy was killed.")
+    @Option(
+            names = "--resolver-ttl",
+            paramLabel = "SECONDS",
+            description = "How long the registration remains after the proxy was killed.")
     private long ttlSeconds;
 
-    @Option(names = "--namespace", paramLabel = "PREFIX", description = "Put the keys of all clients below this prefix. Clients do not see it.")
+    @Option(
+            names = "--namespace",
+            paramLabel = "PREFIX",
+            description = "Put the keys of all clients below this prefix. Clients do not see it.")
     private String namespace = "";
 
-    @Option(names = "--experimental-leasing-prefix", paramLabel = "PREFIX", description = "Answer reads of single keys from memory, with leasing keys below this prefix." + " All writers must use a proxy with the same prefix.")
+    @Option(
+            names = "--experimental-leasing-prefix",
+            paramLabel = "PREFIX",
+            description = "Answer reads of single keys from memory, with leasing keys below this prefix."
+                    + " All writers must use a proxy with the same prefix.")
     private String leasingPrefix = "";
 
-    @Option(names = "--experimental-serializable-ordering", description = "Never answer a serializable read with an older revision than before.")
+    @Option(
+            names = "--experimental-serializable-ordering",
+            description = "Never answer a serializable read with an older revision than before.")
     private boolean ordersReads;
 
-    @Option(names = {"--debug", "--experimental-enable-grpc-logging"}, description = "Accepted without effect.")
+    @Option(
+            names = {"--debug", "--experimental-enable-grpc-logging"},
+            description = "Accepted without effect.")
     private boolean ignored;
 
     /**
@@ -42,7 +63,8 @@ final class ServiceOptions {
         if (!registryPrefix.isEmpty() && advertisedUrl.isEmpty()) {
             throw new IllegalArgumentException("--resolver-prefix needs --advertise-client-url, which is empty");
         }
-        var registry = new ProxyRegistry.Settings(hostName(), advertisedUrl, registryPrefix, Duration.ofSeconds(ttlSeconds));
+        var registry =
+                new ProxyRegistry.Settings(hostName(), advertisedUrl, registryPrefix, Duration.ofSeconds(ttlSeconds));
         return new ProxyServices.Settings(namespace, leasingPrefix, ordersReads, registry);
     }
 

@@ -77,7 +77,8 @@ public final class StartCommand implements Callable<Integer> {
                     .log("started gRPC proxy");
             return proxy;
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
         }
     }
 }

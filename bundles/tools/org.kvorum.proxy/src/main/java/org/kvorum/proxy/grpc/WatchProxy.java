@@ -251,7 +251,8 @@ final class WatchProxy {
 
         void progress(ResponseHeader header) {
             if (progressNotify && next <= header.getRevision() + 1) {
-                send(Protobuf.encode(WatchResponse.newBuilder().setHeader(header).build()));
+                send(Protobuf.encode(
+                        WatchResponse.newBuilder().setHeader(header).build()));
             }
         }
 

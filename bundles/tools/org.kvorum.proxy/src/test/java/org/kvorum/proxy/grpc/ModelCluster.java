@@ -106,16 +106,22 @@ final class ModelCluster implements RpcChannel {
             case "Range" -> range(Protobuf.decode(RangeRequest.getDefaultInstance(), request));
             case "Put" -> put(Protobuf.decode(PutRequest.getDefaultInstance(), request));
             case "Txn" -> txn(Protobuf.decode(TxnRequest.getDefaultInstance(), request));
-            case "LeaseGrant" -> grant(Protobuf.decode(LeaseGrantRequest.getDefaultInstance(), request).getTTL());
+            case "LeaseGrant" ->
+                grant(Protobuf.decode(LeaseGrantRequest.getDefaultInstance(), request)
+                        .getTTL());
             case "LeaseKeepAlive" -> {
-                var renewal = renewals.get(Protobuf.decode(LeaseKeepAliveRequest.getDefaultInstance(), request).getID());
+                var renewal = renewals.get(Protobuf.decode(LeaseKeepAliveRequest.getDefaultInstance(), request)
+                        .getID());
                 if (renewal != null) {
                     renewal.run();
                 }
-                yield LeaseKeepAliveResponse.newBuilder().setTTL(renewal == null ? 0 : 1).build();
+                yield LeaseKeepAliveResponse.newBuilder()
+                        .setTTL(renewal == null ? 0 : 1)
+                        .build();
             }
             case "LeaseRevoke" -> {
-                revoke(Protobuf.decode(LeaseRevokeRequest.getDefaultInstance(), request).getID());
+                revoke(Protobuf.decode(LeaseRevokeRequest.getDefaultInstance(), request)
+                        .getID());
                 yield LeaseRevokeResponse.getDefaultInstance();
             }
             default -> throw new AssertionError(method);
@@ -123,7 +129,9 @@ final class ModelCluster implements RpcChannel {
     }
 
     private ResponseHeader header() {
-        return ResponseHeader.newBuilder().setRevision(history.size() > published ? revision + 1 : revision).build();
+        return ResponseHeader.newBuilder()
+                .setRevision(history.size() > published ? revision + 1 : revision)
+                .build();
     }
 
     private static boolean contains(ByteString key, ByteString end, KeyValue pair) {
@@ -135,7 +143,10 @@ final class ModelCluster implements RpcChannel {
     }
 
     private RangeResponse range(RangeRequest request) {
-        return RangeResponse.newBuilder().setHeader(header()).addAllKvs(find(request.getKey(), request.getRangeEnd())).build();
+        return RangeResponse.newBuilder()
+                .setHeader(header())
+                .addAllKvs(find(request.getKey(), request.getRangeEnd()))
+                .build();
     }
 
     private PutResponse put(PutRequest request) {
@@ -158,7 +169,10 @@ final class ModelCluster implements RpcChannel {
     private void delete(KeyValue pair) {
         keys.remove(pair.getKey());
         var deleted = KeyValue.newBuilder().setKey(pair.getKey()).setModRevision(revision + 1);
-        history.add(Event.newBuilder().setType(Event.EventType.DELETE).setKv(deleted).build());
+        history.add(Event.newBuilder()
+                .setType(Event.EventType.DELETE)
+                .setKv(deleted)
+                .build());
     }
 
     private TxnResponse txn(TxnRequest request) {
@@ -182,18 +196,20 @@ final class ModelCluster implements RpcChannel {
     /** Knows only the comparisons of leasing. A missing key has zeros. */
     private boolean holds(Compare compare) {
         var found = find(compare.getKey(), compare.getRangeEnd());
-        return (found.isEmpty() ? List.of(KeyValue.getDefaultInstance()) : found).stream().allMatch(pair -> {
-            int order = compare.getTarget() == Compare.CompareTarget.LEASE
-                    ? Long.compare(pair.getLease(), compare.getLease())
-                    : Long.compare(pair.getCreateRevision(), compare.getCreateRevision());
-            return compare.getResult() == Compare.CompareResult.LESS ? order < 0 : order == 0;
-        });
+        return (found.isEmpty() ? List.of(KeyValue.getDefaultInstance()) : found)
+                .stream().allMatch(pair -> {
+                    int order = compare.getTarget() == Compare.CompareTarget.LEASE
+                            ? Long.compare(pair.getLease(), compare.getLease())
+                            : Long.compare(pair.getCreateRevision(), compare.getCreateRevision());
+                    return compare.getResult() == Compare.CompareResult.LESS ? order < 0 : order == 0;
+                });
     }
 
     private LeaseGrantResponse grant(long ttl) {
         long id = ++lastLease;
         var expiry = new AtomicReference<Cancellable>(() -> {});
-        Runnable renewal = () -> expiry.getAndSet(loop.schedule(Duration.ofSeconds(ttl), () -> revoke(id))).cancel();
+        Runnable renewal = () -> expiry.getAndSet(loop.schedule(Duration.ofSeconds(ttl), () -> revoke(id)))
+                .cancel();
         renewals.put(id, renewal);
         renewal.run();
         return LeaseGrantResponse.newBuilder().setID(id).setTTL(ttl).build();
@@ -208,7 +224,8 @@ final class ModelCluster implements RpcChannel {
     private void watch(WatchRequest request, ResponseStream responses) {
         if (request.hasCancelRequest()) {
             long id = request.getCancelRequest().getWatchId();
-            watchers.removeIf(watcher -> watcher.responses().equals(responses) && watcher.request().getWatchId() == id);
+            watchers.removeIf(watcher ->
+                    watcher.responses().equals(responses) && watcher.request().getWatchId() == id);
             return;
         }
         var watcher = new Watcher(request.getCreateRequest(), responses);
@@ -241,6 +258,9 @@ final class ModelCluster implements RpcChannel {
     }
 
     private void send(Watcher watcher, WatchResponse.Builder response) {
-        watcher.responses().send(Protobuf.encode(response.setHeader(header()).setWatchId(watcher.request().getWatchId()).build()));
+        watcher.responses()
+                .send(Protobuf.encode(response.setHeader(header())
+                        .setWatchId(watcher.request().getWatchId())
+                        .build()));
     }
 }

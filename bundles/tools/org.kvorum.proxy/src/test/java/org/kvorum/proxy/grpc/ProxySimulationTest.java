@@ -76,8 +76,10 @@ final class ProxySimulationTest {
         var machine = simulation.newEnvironment("proxy-" + nodes.size());
         var loop = loop(machine);
         var channel = new LossyChannel(simulation, cluster, clusterLoop, loop);
-        var settings = new ProxyServices.Settings("", leasingPrefix, false, new ProxyRegistry.Settings("", "", "", Duration.ZERO));
-        var services = new ProxyServices(settings, ChannelSource.of(channel), Scheduler.of(machine, loop), Metrics.none());
+        var settings = new ProxyServices.Settings(
+                "", leasingPrefix, false, new ProxyRegistry.Settings("", "", "", Duration.ZERO));
+        var services =
+                new ProxyServices(settings, ChannelSource.of(channel), Scheduler.of(machine, loop), Metrics.none());
         var node = new Node(machine, loop, channel, services);
         nodes.add(node);
         return node;
@@ -109,10 +111,13 @@ final class ProxySimulationTest {
     /** Reads a key, which must have been changed at the revision or later. */
     private CompletableFuture<Void> read(Node node, ByteString key, boolean serializable, long revisionMin) {
         var request = RangeRequest.newBuilder().setKey(key).setSerializable(serializable);
-        var call = node.services().calls(Method.RANGE).call(Method.RANGE, Identity.PROXY, Protobuf.encode(request.build()));
+        var call = node.services()
+                .calls(Method.RANGE)
+                .call(Method.RANGE, Identity.PROXY, Protobuf.encode(request.build()));
         hits += call.isDone() ? 1 : 0;
         return call.thenAccept(answer -> {
-            var pairs = Protobuf.decode(RangeResponse.getDefaultInstance(), answer).getKvsList();
+            var pairs =
+                    Protobuf.decode(RangeResponse.getDefaultInstance(), answer).getKvsList();
             long revision = pairs.isEmpty() ? 0 : pairs.get(0).getModRevision();
             if (revision < revisionMin) {
                 violations.add(key.toStringUtf8() + " of revision " + revision + " instead of " + revisionMin);
@@ -164,7 +169,8 @@ final class ProxySimulationTest {
         heal();
         var writes = nodes.stream().map(node -> put(node, any(KEYS))).toList();
         simulation.runFor(Duration.ofSeconds(10));
-        assertThat(writes).as("no leasing key is left behind").allSatisfy(write -> assertThat(write).isCompleted());
+        assertThat(writes).as("no leasing key is left behind").allSatisfy(write -> assertThat(write)
+                .isCompleted());
     }
 
     /** After the pause, the read comes before the timers and the events that would report the loss. */
@@ -214,9 +220,12 @@ final class ProxySimulationTest {
         }
 
         for (var client : clients) {
-            assertThat(client.events).isNotEmpty().isEqualTo(cluster.history.stream()
-                    .filter(event -> event.getKv().getKey().equals(client.key) && event.getKv().getModRevision() >= client.start)
-                    .toList());
+            assertThat(client.events)
+                    .isNotEmpty()
+                    .isEqualTo(cluster.history.stream()
+                            .filter(event -> event.getKv().getKey().equals(client.key)
+                                    && event.getKv().getModRevision() >= client.start)
+                            .toList());
         }
         assertThat(cluster.watchers).hasSameSizeAs(KEYS);
         assertThat(violations).isEmpty();
@@ -238,7 +247,8 @@ final class ProxySimulationTest {
             this.start = start;
             this.requests = node.services().open(Method.WATCH, Identity.PROXY, this);
             var create = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(start);
-            requests.next(Protobuf.encode(WatchRequest.newBuilder().setCreateRequest(create).build()));
+            requests.next(Protobuf.encode(
+                    WatchRequest.newBuilder().setCreateRequest(create).build()));
         }
 
         void setReady(boolean now) {
