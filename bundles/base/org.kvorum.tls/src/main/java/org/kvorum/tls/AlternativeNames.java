@@ -101,6 +101,8 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
 
     /** Returns the IP addresses as texts. */
     List<String> addressTexts() {
-        return addresses.stream().map(address -> IpAddresses.text(address.array())).toList();
+        return addresses.stream()
+                .map(address -> IpAddresses.text(address.array()))
+                .toList();
     }
 }

@@ -71,9 +71,13 @@ public final class FileBacked<T> {
         contents = read;
         try {
             value = maker.make(read);
-            LoggerFactory.getLogger(FileBacked.class).atInfo().addKeyValue("files", names).log("changed files are in use");
+            LoggerFactory.getLogger(FileBacked.class)
+                    .atInfo()
+                    .addKeyValue("files", names)
+                    .log("changed files are in use");
         } catch (IOException | GeneralSecurityException e) {
-            LoggerFactory.getLogger(FileBacked.class).atError()
+            LoggerFactory.getLogger(FileBacked.class)
+                    .atError()
                     .addKeyValue("files", names)
                     .addKeyValue("error", e.getMessage())
                     .log("changed files are not valid, so the previous ones stay in use");

@@ -56,12 +56,14 @@ public final class SocketTls {
      */
     public Socket handshake(Socket socket, String host, String protocol) throws IOException {
         var name = options.serverName().isEmpty() ? host : options.serverName();
-        var secure = (SSLSocket) contexts.current().getSocketFactory().createSocket(socket, name, socket.getPort(), true);
+        var secure =
+                (SSLSocket) contexts.current().getSocketFactory().createSocket(socket, name, socket.getPort(), true);
         var supported = List.of(secure.getSupportedCipherSuites());
         var parameters = secure.getSSLParameters();
         parameters.setProtocols(options.protocols().versions().toArray(String[]::new));
-        parameters.setCipherSuites(
-                options.protocols().suites().stream().filter(supported::contains).toArray(String[]::new));
+        parameters.setCipherSuites(options.protocols().suites().stream()
+                .filter(supported::contains)
+                .toArray(String[]::new));
         parameters.setApplicationProtocols(new String[] {protocol});
         secure.setSSLParameters(parameters);
         secure.startHandshake();

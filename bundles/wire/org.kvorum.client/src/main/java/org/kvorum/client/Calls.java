@@ -17,6 +17,7 @@ import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.spi.Watches;
 
 /** The unary calls of one client. Their futures complete on threads that the application may block. */
+@SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 final class Calls {
     private final RpcClient rpc;
     private final Watches watches;

@@ -111,20 +111,24 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Sets the members to connect to. Each is {@code host:port}, or a URL with {@code http}, {@code https},
-         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a file for it
-         * is set.
+         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a file for
+         * it is set.
          *
          * @throws IllegalArgumentException if one is malformed
          */
         public Builder endpoints(List<String> members) {
-            endpoints = members.stream().flatMap(each -> Stream.of(each.split(",", -1))).map(String::strip).toList();
+            endpoints = members.stream()
+                    .flatMap(each -> Stream.of(each.split(",", -1)))
+                    .map(String::strip)
+                    .toList();
             endpoints.forEach(Dialer::check);
             return this;
         }
 
         /**
-         * Finds the members by the SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd, their certificates
-         * must be valid for the domain. If no file for TLS is set, the records {@code _etcd-client._tcp} count too.
+         * Finds the members by the SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd, their
+         * certificates must be valid for the domain. If no file for TLS is set, the records {@code _etcd-client._tcp}
+         * count too.
          *
          * @param name the suffix of the service names, as with {@code --discovery-srv-name}; may be empty
          */
@@ -135,8 +139,9 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /**
-         * Makes the client ask the cluster for its members at this interval, and use their advertised URLs. If no member
-         * answers, it adds the first endpoints, or the current SRV records. The default is zero: the endpoints never change.
+         * Makes the client ask the cluster for its members at this interval, and use their advertised URLs. If no
+         * member answers, it adds the first endpoints, or the current SRV records. The default is zero: the endpoints
+         * never change.
          */
         public Builder syncEndpoints(Duration interval) {
             syncInterval = notNegative(interval);
@@ -177,7 +182,9 @@ public final class KvorumClient extends AbstractClient {
             return this;
         }
 
-        /** Sets the name for which the members' certificates must be valid. The default is the host of each endpoint. */
+        /**
+         * Sets the name for which the members' certificates must be valid. The default is the host of each endpoint.
+         */
         public Builder serverName(String name) {
             serverName = name;
             return this;
@@ -203,8 +210,8 @@ public final class KvorumClient extends AbstractClient {
             boolean secure = !authorities.isEmpty() || !certificate.isEmpty();
             var tls = ConnectionOptions.tls(
                     new TlsFiles(certificate, key, authorities, ""), serverName.isEmpty() ? domain : serverName, false);
-            var options =
-                    new ConnectionOptions(tls, secure, CONNECT_TIMEOUT, PING_INTERVAL, PING_TIMEOUT, false, Integer.MAX_VALUE);
+            var options = new ConnectionOptions(
+                    tls, secure, CONNECT_TIMEOUT, PING_INTERVAL, PING_TIMEOUT, false, Integer.MAX_VALUE);
             var seeds = seeds(endpoints, domain, serviceName, secure);
             var scheduler = Scheduler.system();
             Balancer balancer;
@@ -220,7 +227,8 @@ public final class KvorumClient extends AbstractClient {
             if (!syncInterval.isZero()) {
                 balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(CONNECT_TIMEOUT))
                         .exceptionallyAsync(
-                                failure -> Stream.concat(balancer.endpoints().stream(), seeds.get().stream()).toList(),
+                                failure -> Stream.concat(balancer.endpoints().stream(), seeds.get().stream())
+                                        .toList(),
                                 scheduler));
             }
             return over(rpc, timeout, () -> {
@@ -230,7 +238,8 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /** Returns the source of the first endpoints. They are also added again whenever no member answers. */
-        private static Supplier<List<String>> seeds(List<String> endpoints, String domain, String name, boolean secure) {
+        private static Supplier<List<String>> seeds(
+                List<String> endpoints, String domain, String name, boolean secure) {
             return () -> {
                 try {
                     return domain.isEmpty()

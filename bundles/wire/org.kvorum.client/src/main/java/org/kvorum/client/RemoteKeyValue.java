@@ -55,28 +55,38 @@ final class RemoteKeyValue implements KeyValue {
 
     @Override
     public CompletableFuture<TxnResult> txn(Txn request) {
-        return call(Method.TXN, Requests.txn(request), calls.options().idempotent(onlyReads(request)), RemoteKeyValue::txn);
+        return call(
+                Method.TXN, Requests.txn(request), calls.options().idempotent(onlyReads(request)), RemoteKeyValue::txn);
     }
 
     @Override
     public CompletableFuture<Long> compact(long revision, boolean physical) {
-        return call(Method.COMPACT, new CompactionRequest(revision, physical), calls.options(), (response, current) -> current);
+        return call(
+                Method.COMPACT,
+                new CompactionRequest(revision, physical),
+                calls.options(),
+                (response, current) -> current);
     }
 
     private static boolean onlyReads(Op op) {
         return op instanceof Get
                 || (op instanceof Txn txn
-                        && Stream.concat(txn.success().stream(), txn.failure().stream()).allMatch(RemoteKeyValue::onlyReads));
+                        && Stream.concat(txn.success().stream(), txn.failure().stream())
+                                .allMatch(RemoteKeyValue::onlyReads));
     }
 
     private <T> CompletableFuture<T> call(
             Method method, Command request, CallOptions options, BiFunction<Bytes, Long, T> decoder) {
-        return calls.call(method, request.encode(), options, response -> decoder.apply(response, Messages.revision(response)));
+        return calls.call(
+                method, request.encode(), options, response -> decoder.apply(response, Messages.revision(response)));
     }
 
     private static GetResult range(Bytes response, long revision) {
         return new GetResult(
-                revision, entries(2, response), WireReader.findNumber(3, response) != 0, WireReader.findNumber(4, response));
+                revision,
+                entries(2, response),
+                WireReader.findNumber(3, response) != 0,
+                WireReader.findNumber(4, response));
     }
 
     private static PutResult put(Bytes response, long revision) {

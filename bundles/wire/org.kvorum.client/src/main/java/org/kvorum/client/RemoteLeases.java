@@ -28,10 +28,11 @@ final class RemoteLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<LeaseState> grant(Duration ttl) {
-        return calls.call(Method.LEASE_GRANT, new LeaseGrantRequest(seconds(ttl), 0).encode(), calls.options(), response -> {
-            var granted = duration(3, response);
-            return new LeaseState(WireReader.findNumber(2, response), granted, granted, List.of());
-        });
+        return calls.call(
+                Method.LEASE_GRANT, new LeaseGrantRequest(seconds(ttl), 0).encode(), calls.options(), response -> {
+                    var granted = duration(3, response);
+                    return new LeaseState(WireReader.findNumber(2, response), granted, granted, List.of());
+                });
     }
 
     @Override
@@ -63,9 +64,10 @@ final class RemoteLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<List<Long>> all() {
-        return calls.call(Method.LEASE_LEASES, Bytes.EMPTY, calls.options(), response -> Messages.repeated(2, response).stream()
-                .map(lease -> WireReader.findNumber(1, lease))
-                .toList());
+        return calls.call(
+                Method.LEASE_LEASES, Bytes.EMPTY, calls.options(), response -> Messages.repeated(2, response).stream()
+                        .map(lease -> WireReader.findNumber(1, lease))
+                        .toList());
     }
 
     private static WireWriter withId(long id) {

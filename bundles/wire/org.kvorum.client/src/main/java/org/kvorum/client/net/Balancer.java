@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * first endpoint. The others follow a quarter of a second later, or as soon as one fails. A lost connection is opened
  * again, after pauses of up to two seconds. Thread-safe; only {@link #close()} blocks.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class Balancer implements ChannelSource, AutoCloseable {
     private static final Duration HEAD_START = Duration.ofMillis(250);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
@@ -66,6 +67,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     /** One endpoint and its connection. */
     private static final class Subchannel {
         final Endpoint endpoint;
+
         @Nullable
         Connection connection;
 
@@ -102,7 +104,9 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         update(endpoints);
     }
 
-    /** Lets calls fail with {@link ErrorCode#UNREACHABLE} while all endpoints are known to be so, instead of waiting. */
+    /**
+     * Lets calls fail with {@link ErrorCode#UNREACHABLE} while all endpoints are known to be so, instead of waiting.
+     */
     public synchronized void failFast() {
         failFast = true;
     }
@@ -137,7 +141,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                 }
             }
             for (var endpoint : endpoints) {
-                if (subchannels.stream().noneMatch(known -> known.endpoint.text().equals(endpoint))) {
+                if (subchannels.stream()
+                        .noneMatch(known -> known.endpoint.text().equals(endpoint))) {
                     subchannels.add(new Subchannel(endpoint, scheduler.nanos()));
                 }
             }
@@ -221,7 +226,10 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
     @Override
     public synchronized void avoid(RpcChannel channel) {
-        subchannels.stream().filter(each -> each.connection == channel).findAny().ifPresent(this::demote);
+        subchannels.stream()
+                .filter(each -> each.connection == channel)
+                .findAny()
+                .ifPresent(this::demote);
     }
 
     private void demote(Subchannel failed) {
@@ -327,8 +335,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     }
 
     /**
-     * Closes all connections. All calls fail with {@link ErrorCode#CLIENT_CLOSED}. Waits briefly for the threads, because
-     * a JVM ends 300 ms later while one of them is in a system call.
+     * Closes all connections. All calls fail with {@link ErrorCode#CLIENT_CLOSED}. Waits briefly for the threads,
+     * because a JVM ends 300 ms later while one of them is in a system call.
      */
     @Override
     public void close() {

@@ -35,8 +35,8 @@ import org.kvorum.frames.Http2Error;
 import org.kvorum.text.GoDuration;
 
 /**
- * A connection of HTTP/2 (RFC 9113) for gRPC calls. One thread reads frames and calls the responses; another one
- * writes what {@link Streams} has collected, so callers never wait for the network. Thread-safe.
+ * A connection of HTTP/2 (RFC 9113) for gRPC calls. One thread reads frames and calls the responses; another one writes
+ * what {@link Streams} has collected, so callers never wait for the network. Thread-safe.
  */
 final class Connection implements RpcChannel {
     private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
@@ -261,7 +261,10 @@ final class Connection implements RpcChannel {
         int length = content(0);
         unacknowledged += bytes;
         if (unacknowledged >= Streams.CONNECTION_WINDOW_BYTES / 4) {
-            streams.control(Frames.WINDOW_UPDATE, 0, ByteBuffer.allocate(4).putInt(unacknowledged).array());
+            streams.control(
+                    Frames.WINDOW_UPDATE,
+                    0,
+                    ByteBuffer.allocate(4).putInt(unacknowledged).array());
             unacknowledged = 0;
         }
         boolean last = (flags & Frames.END_STREAM) != 0;

@@ -54,7 +54,8 @@ public final class Dialer {
     }
 
     /**
-     * Creates a dialer, and reads the certificates if there are any. Each later handshake reads those that have changed.
+     * Creates a dialer, and reads the certificates if there are any. Each later handshake reads those that have
+     * changed.
      *
      * @throws IOException if one of the files is missing or not valid
      */
@@ -113,7 +114,8 @@ public final class Dialer {
         });
         int body = response.indexOf("\r\n\r\n");
         if (body < 0 || !response.startsWith(" 200", "HTTP/1.0".length())) {
-            throw new IOException(endpoint + path + " answers \"" + response.lines().findFirst().orElse("") + "\"");
+            throw new IOException(endpoint + path + " answers \""
+                    + response.lines().findFirst().orElse("") + "\"");
         }
         return response.substring(body + 4);
     }
@@ -215,9 +217,10 @@ public final class Dialer {
             return reason + "; give the client the certificate of the cluster's authority";
         }
         if (reason.startsWith("remote error") && reason.contains("certificate")) {
-            return reason + (options.tls().files().isAnonymous()
-                    ? "; the server wants a certificate of the client"
-                    : "; the server has refused the certificate of the client");
+            return reason
+                    + (options.tls().files().isAnonymous()
+                            ? "; the server wants a certificate of the client"
+                            : "; the server has refused the certificate of the client");
         }
         if (reason.contains("tls: ") || failure instanceof java.net.ProtocolException) {
             return reason;

@@ -64,7 +64,7 @@ record Endpoint(String text, String scheme, String authority) {
                 // reported below
             }
         }
-        throw new IllegalArgumentException(
-                "\"" + text + "\" is not an endpoint; write HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix://PATH");
+        throw new IllegalArgumentException("\"" + text
+                + "\" is not an endpoint; write HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix://PATH");
     }
 }

@@ -70,7 +70,8 @@ public final class NameServer {
         var found = new ArrayList<ClientEndpoint>();
         var problems = new StringBuilder();
         for (var scheme : List.of("https", "http")) {
-            var service = (scheme.equals("https") ? "_etcd-client-ssl" : "_etcd-client") + (name.isEmpty() ? "" : "-" + name);
+            var service =
+                    (scheme.equals("https") ? "_etcd-client-ssl" : "_etcd-client") + (name.isEmpty() ? "" : "-" + name);
             try {
                 for (var record : services(service + "._tcp." + domain)) {
                     var url = scheme + "://" + record.endpoint();

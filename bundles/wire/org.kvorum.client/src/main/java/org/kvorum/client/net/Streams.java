@@ -77,7 +77,8 @@ final class Streams {
 
         @Override
         public void next(Bytes request) {
-            var message = ByteBuffer.allocate(5 + request.length()).put((byte) 0).putInt(request.length());
+            var message =
+                    ByteBuffer.allocate(5 + request.length()).put((byte) 0).putInt(request.length());
             request.copyTo(message.array(), 5);
             synchronized (Streams.this) {
                 if (!halfClosed) {

@@ -20,7 +20,8 @@ public final class CompareAndSet {
     private CompareAndSet() {}
 
     /** Changes a value that is UTF-8 text; see {@link #update(KeyValue, Bytes, Function)}. */
-    public static CompletableFuture<String> update(KeyValue keys, String key, Function<Optional<String>, String> change) {
+    public static CompletableFuture<String> update(
+            KeyValue keys, String key, Function<Optional<String>, String> change) {
         return update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8))))
                 .thenApply(Bytes::toStringUtf8);
     }
@@ -31,8 +32,8 @@ public final class CompareAndSet {
      *
      * @param change returns the new value for the present one, which is empty if the key does not exist; may be called
      *     several times
-     * @return the value that was written. If it fails with an error that {@linkplain KvorumException#isIndeterminate() is
-     *     indeterminate}, the change was made once or not at all
+     * @return the value that was written. If it fails with an error that {@linkplain KvorumException#isIndeterminate()
+     *     is indeterminate}, the change was made once or not at all
      */
     public static CompletableFuture<Bytes> update(KeyValue keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
         var result = new CompletableFuture<Bytes>();
@@ -49,14 +50,21 @@ public final class CompareAndSet {
         var unused = read.thenCompose(old -> {
                     var value = change.apply(old.map(Entry::value));
                     long revision = old.map(Entry::modRevision).orElse(0L);
-                    var txn = Txn.when(Condition.number(key, Condition.Target.MOD_REVISION, Condition.Relation.EQUAL, revision))
+                    var txn = Txn.when(Condition.number(
+                                    key, Condition.Target.MOD_REVISION, Condition.Relation.EQUAL, revision))
                             .then(Put.of(key, value).lease(old.map(Entry::lease).orElse(0L)))
                             .otherwise(Get.of(KeyRange.single(key)));
                     return keys.txn(txn).thenAccept(done -> {
                         if (done.succeeded()) {
                             result.complete(value);
                         } else if (!result.isDone()) {
-                            attempt(keys, key, change, CompletableFuture.completedFuture(done.entries(0).stream().findFirst()), result);
+                            attempt(
+                                    keys,
+                                    key,
+                                    change,
+                                    CompletableFuture.completedFuture(
+                                            done.entries(0).stream().findFirst()),
+                                    result);
                         }
                     });
                 })

@@ -18,8 +18,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
 
 /**
- * An election of one leader among several clients. It is a lock whose key has a value, so
- * {@code etcdctl elect} and Go's {@code concurrency.Election} take part in it too.
+ * An election of one leader among several clients. It is a lock whose key has a value, so {@code etcdctl elect} and
+ * Go's {@code concurrency.Election} take part in it too.
  */
 public final class Election {
     private final Client client;

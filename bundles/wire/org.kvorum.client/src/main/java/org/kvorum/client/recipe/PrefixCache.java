@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A copy in memory of all keys with a prefix, which a watch keeps current. It always shows the state of one revision,
- * and never goes back. While no member is reachable, that is the last one that it has seen. After a compaction, it reads
- * the keys again.
+ * and never goes back. While no member is reachable, that is the last one that it has seen. After a compaction, it
+ * reads the keys again.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final int PAGE_KEYS = 1000;
@@ -70,7 +70,8 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /** Opens a cache whose listener reads it. */
-    static CompletableFuture<PrefixCache> open(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
+    static CompletableFuture<PrefixCache> open(
+            Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         var cache = new PrefixCache(client, keys, listener);
         cache.load();
         return cache.ready;
@@ -137,23 +138,21 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Reads the rest of the keys in pages, all at one revision. Listeners must not run on a loop of a member. */
     private void read(KeyRange rest, long at, SortedMap<Bytes, Entry> found) {
-        var unused = client.keyValue()
-                .get(Get.of(rest).limit(PAGE_KEYS).at(at))
-                .whenCompleteAsync((page, failure) -> {
-                    if (failure == null) {
-                        page.entries().forEach(entry -> found.put(entry.key(), entry));
-                        long fixed = at == 0 ? page.revision() : at;
-                        if (page.more()) {
-                            read(new KeyRange(found.lastKey().concat(Bytes.of((byte) 0)), keys.rangeEnd()), fixed, found);
-                        } else {
-                            replace(found, fixed);
-                        }
-                    } else if (Errors.is(failure, ErrorCode.COMPACTED) || (ready.isDone() && Errors.isRetryable(failure))) {
-                        LATER.execute(this::load);
-                    } else {
-                        fail(Errors.of(failure));
-                    }
-                });
+        var unused = client.keyValue().get(Get.of(rest).limit(PAGE_KEYS).at(at)).whenCompleteAsync((page, failure) -> {
+            if (failure == null) {
+                page.entries().forEach(entry -> found.put(entry.key(), entry));
+                long fixed = at == 0 ? page.revision() : at;
+                if (page.more()) {
+                    read(new KeyRange(found.lastKey().concat(Bytes.of((byte) 0)), keys.rangeEnd()), fixed, found);
+                } else {
+                    replace(found, fixed);
+                }
+            } else if (Errors.is(failure, ErrorCode.COMPACTED) || (ready.isDone() && Errors.isRetryable(failure))) {
+                LATER.execute(this::load);
+            } else {
+                fail(Errors.of(failure));
+            }
+        });
     }
 
     private void replace(SortedMap<Bytes, Entry> found, long at) {
@@ -164,7 +163,8 @@ public final class PrefixCache implements AutoCloseable {
             }
             for (var old : entries.values()) {
                 if (!found.containsKey(old.key())) {
-                    events.add(new WatchEvent(WatchEvent.Kind.DELETE, new Entry(old.key(), Bytes.EMPTY, 0, at, 0, 0), Optional.of(old)));
+                    events.add(new WatchEvent(
+                            WatchEvent.Kind.DELETE, new Entry(old.key(), Bytes.EMPTY, 0, at, 0, 0), Optional.of(old)));
                 }
             }
             for (var entry : found.values()) {

@@ -71,22 +71,27 @@ public final class Registration implements AutoCloseable {
             }
             attempt = over;
         }
-        var unused = client.leases().hold(ttl).thenCompose(held -> write(held, over)).whenComplete((done, failure) -> {
-            if (failure == null) {
-                if (!first.complete(this) && first.isCancelled()) {
-                    close();
-                }
-            } else if (first.completeExceptionally(Futures.unwrap(failure)) || first.isCancelled() || Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
-                close();
-            } else {
-                LoggerFactory.getLogger(Registration.class)
-                        .atWarn()
-                        .addKeyValue("key", put.key().toStringUtf8())
-                        .addKeyValue("error", Errors.of(failure).getMessage())
-                        .log("failed to register again; trying on");
-                over.complete(null);
-            }
-        });
+        var unused = client.leases()
+                .hold(ttl)
+                .thenCompose(held -> write(held, over))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        if (!first.complete(this) && first.isCancelled()) {
+                            close();
+                        }
+                    } else if (first.completeExceptionally(Futures.unwrap(failure))
+                            || first.isCancelled()
+                            || Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+                        close();
+                    } else {
+                        LoggerFactory.getLogger(Registration.class)
+                                .atWarn()
+                                .addKeyValue("key", put.key().toStringUtf8())
+                                .addKeyValue("error", Errors.of(failure).getMessage())
+                                .log("failed to register again; trying on");
+                        over.complete(null);
+                    }
+                });
         var unusedNext = over.thenRun(() -> later.execute(this::register));
     }
 
@@ -97,7 +102,8 @@ public final class Registration implements AutoCloseable {
         var unused = over.thenRun(held::close);
         var unusedLoss = held.lost().thenRun(() -> over.complete(null));
         return client.keyValue().put(put.lease(held.id())).thenAccept(written -> {
-            var request = WatchRequest.of(KeyRange.single(put.key())).deletesOnly().from(written.revision() + 1);
+            var request =
+                    WatchRequest.of(KeyRange.single(put.key())).deletesOnly().from(written.revision() + 1);
             var watching = client.watch().watch(request, new WatchListener() {
                 @Override
                 public void changed(long revision, List<WatchEvent> events) {

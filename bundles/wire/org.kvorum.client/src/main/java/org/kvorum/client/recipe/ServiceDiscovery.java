@@ -14,8 +14,8 @@ import org.kvorum.text.JsonString;
 
 /**
  * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
- * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is no JSON object counts as
- * the address itself.
+ * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is no JSON object counts
+ * as the address itself.
  */
 public final class ServiceDiscovery implements AutoCloseable {
     /** Go writes this field before the metadata, which could have one of the same name. */
@@ -34,7 +34,8 @@ public final class ServiceDiscovery implements AutoCloseable {
      *
      * @param ttl how long others still find the address after this process dies
      */
-    public static CompletableFuture<Registration> register(Client client, String service, String address, Duration ttl) {
+    public static CompletableFuture<Registration> register(
+            Client client, String service, String address, Duration ttl) {
         var value = "{\"Op\":0,\"Addr\":" + JsonString.quote(address) + ",\"Metadata\":null}";
         return Registration.open(client, service + "/" + address, value, ttl);
     }
@@ -49,7 +50,8 @@ public final class ServiceDiscovery implements AutoCloseable {
      *
      * @param listener receives all addresses after each change, and at the beginning if there are any
      */
-    public static CompletableFuture<ServiceDiscovery> open(Client client, String service, Consumer<List<String>> listener) {
+    public static CompletableFuture<ServiceDiscovery> open(
+            Client client, String service, Consumer<List<String>> listener) {
         return PrefixCache.open(
                         client,
                         KeyRange.prefix(Bytes.utf8(service + "/")),
@@ -75,9 +77,13 @@ public final class ServiceDiscovery implements AutoCloseable {
         if (!value.startsWith("{")) {
             return value;
         }
-        return !field.find() ? "" : ESCAPE.matcher(field.group(1))
-                .replaceAll(escape -> Matcher.quoteReplacement(
-                        escape.group(1) == null ? escape.group(2) : Character.toString(Integer.parseInt(escape.group(1), 16))));
+        return !field.find()
+                ? ""
+                : ESCAPE.matcher(field.group(1))
+                        .replaceAll(escape -> Matcher.quoteReplacement(
+                                escape.group(1) == null
+                                        ? escape.group(2)
+                                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
     }
 
     /** Stops following. */

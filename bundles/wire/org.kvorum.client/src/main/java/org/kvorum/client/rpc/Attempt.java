@@ -66,7 +66,9 @@ final class Attempt implements RequestStream, ResponseStream {
 
     /** The outcome of the login may be unknown, but the request itself was not sent. */
     private static KvorumException loginFailure(Throwable failure) {
-        return new KvorumException(ErrorCode.UNREACHABLE, "the login has failed: " + Errors.of(failure).getMessage());
+        return new KvorumException(
+                ErrorCode.UNREACHABLE,
+                "the login has failed: " + Errors.of(failure).getMessage());
     }
 
     static Map<String, String> with(Map<String, String> metadata, String name, String value) {

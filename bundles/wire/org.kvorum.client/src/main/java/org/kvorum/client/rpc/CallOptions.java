@@ -16,7 +16,11 @@ import org.kvorum.api.client.KvorumException;
  * @param attempts hears of each attempt that fails, also of the last one
  */
 public record CallOptions(
-        Duration timeout, Map<String, String> metadata, boolean idempotent, boolean repeats, Consumer<KvorumException> attempts) {
+        Duration timeout,
+        Map<String, String> metadata,
+        boolean idempotent,
+        boolean repeats,
+        Consumer<KvorumException> attempts) {
     /** The metadata with which a member that knows no leader refuses a call at once, and ends a stream. */
     public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
 

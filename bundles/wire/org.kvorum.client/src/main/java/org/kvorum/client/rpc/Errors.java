@@ -31,9 +31,11 @@ public final class Errors {
         if (cause instanceof RpcException status) {
             return new KvorumException(status.code(), status.text());
         }
-        return new KvorumException(StatusCode.INTERNAL, cause instanceof WireFormatException
-                ? "the response is malformed: " + cause.getMessage()
-                : cause.toString());
+        return new KvorumException(
+                StatusCode.INTERNAL,
+                cause instanceof WireFormatException
+                        ? "the response is malformed: " + cause.getMessage()
+                        : cause.toString());
     }
 
     /** Returns the failure of a future as the status of a gRPC call. */

@@ -107,7 +107,8 @@ public final class ResumingWatch implements AutoCloseable {
 
     /** Asks the server for a message with the revision up to which all changes were reported. */
     public void requestProgress() {
-        request(stream -> stream.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes()));
+        request(stream ->
+                stream.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes()));
     }
 
     /** Returns whether the watch has lost a stream. */
@@ -147,15 +148,18 @@ public final class ResumingWatch implements AutoCloseable {
         var opened = new Call();
         call = opened;
         opened.requests = source.open(opened);
-        opened.requests.next(new WireWriter(create.length() + 8).bytesPresent(1, create.toBytes()).toBytes());
+        opened.requests.next(new WireWriter(create.length() + 8)
+                .bytesPresent(1, create.toBytes())
+                .toBytes());
     }
 
     private void received(Call from, WatchResponse response) {
         if (clusterId != 0 && response.clusterId() != 0 && response.clusterId() != clusterId) {
             close();
-            listener.ended(new KvorumException(
-                    StatusCode.FAILED_PRECONDITION,
-                    "the watch cannot continue, because its endpoint now belongs to another cluster; read the keys again"));
+            listener.ended(
+                    new KvorumException(
+                            StatusCode.FAILED_PRECONDITION,
+                            "the watch cannot continue, because its endpoint now belongs to another cluster; read the keys again"));
             return;
         }
         clusterId = response.clusterId() == 0 ? clusterId : response.clusterId();

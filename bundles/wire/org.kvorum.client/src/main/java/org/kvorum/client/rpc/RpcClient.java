@@ -48,8 +48,8 @@ public final class RpcClient {
      * call.
      *
      * @return the response. Fails with a {@link KvorumException}: the error of the server; after the timeout,
-     *     {@link ErrorCode#DEADLINE_EXCEEDED} if a member has the request, {@link ErrorCode#UNREACHABLE} with the reason
-     *     if none could be reached, or else the error of the last attempt
+     *     {@link ErrorCode#DEADLINE_EXCEEDED} if a member has the request, {@link ErrorCode#UNREACHABLE} with the
+     *     reason if none could be reached, or else the error of the last attempt
      */
     public CompletableFuture<Bytes> call(Method method, Bytes request, CallOptions options) {
         return callAfter(CompletableFuture.completedFuture(null), method, request, options);

@@ -50,7 +50,9 @@ public record WatchResponse(
                 WireReader.findNumber(4, message) != 0,
                 WireReader.findNumber(5, message),
                 WireReader.findText(6, message),
-                Messages.repeated(11, message).stream().map(WatchResponse::event).toList());
+                Messages.repeated(11, message).stream()
+                        .map(WatchResponse::event)
+                        .toList());
     }
 
     private static WatchEvent event(Bytes event) {

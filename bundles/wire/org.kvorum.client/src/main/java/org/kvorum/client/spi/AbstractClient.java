@@ -21,7 +21,8 @@ public abstract class AbstractClient implements Client {
         this.keyValue = keyValue;
         this.watches = watches;
         this.leases = leases;
-        this.locks = new QueueLocks(leases, new Contenders(new LockQueue(keyValue, watches.source(), scheduler), watches, scheduler));
+        this.locks = new QueueLocks(
+                leases, new Contenders(new LockQueue(keyValue, watches.source(), scheduler), watches, scheduler));
     }
 
     @Override

@@ -42,21 +42,24 @@ public abstract class AbstractLeases implements Leases {
         }
         var result = new CompletableFuture<HeldLease>();
         long askedNanos = scheduler.nanos();
-        var unused = grant(ttl).thenCompose(granted -> keep(granted, askedNanos)).whenComplete((lease, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(Futures.unwrap(failure));
-                return;
-            }
-            kept.add(lease);
-            lease.whenOver(() -> kept.remove(lease));
-            // Check `closed` after adding the lease: either close() sees the lease or we see `closed`. Do not reorder.
-            if (closed) {
-                result.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
-            }
-            if (!result.complete(lease)) {
-                lease.close();
-            }
-        });
+        var unused = grant(ttl)
+                .thenCompose(granted -> keep(granted, askedNanos))
+                .whenComplete((lease, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(Futures.unwrap(failure));
+                        return;
+                    }
+                    kept.add(lease);
+                    lease.whenOver(() -> kept.remove(lease));
+                    // Check `closed` after adding the lease: either close() sees the lease or we see `closed`. Do not
+                    // reorder.
+                    if (closed) {
+                        result.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
+                    }
+                    if (!result.complete(lease)) {
+                        lease.close();
+                    }
+                });
         return result;
     }
 
@@ -67,8 +70,8 @@ public abstract class AbstractLeases implements Leases {
         if (TimeUnit.NANOSECONDS.toMillis(now - askedNanos) > granted.granted().toMillis() / 2) {
             return renew(id).thenCompose(renewed -> keep(granted, now));
         }
-        return CompletableFuture.completedFuture(
-                new KeptLease(id, granted.granted(), askedNanos, timeout -> renew(id, timeout), () -> revoke(id), scheduler));
+        return CompletableFuture.completedFuture(new KeptLease(
+                id, granted.granted(), askedNanos, timeout -> renew(id, timeout), () -> revoke(id), scheduler));
     }
 
     void close() {

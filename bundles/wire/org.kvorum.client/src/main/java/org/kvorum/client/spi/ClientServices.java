@@ -17,14 +17,18 @@ public final class ClientServices {
     private ClientServices() {}
 
     /** Registers the client and each of its services. The caller unregisters them, and then closes the client. */
-    public static List<ServiceRegistration<?>> register(BundleContext context, Client client, Map<String, Object> properties) {
+    public static List<ServiceRegistration<?>> register(
+            BundleContext context, Client client, Map<String, Object> properties) {
         var dictionary = FrameworkUtil.asDictionary(properties);
         return List.of(
                 context.registerService(KeyValue.class, client.keyValue(), dictionary),
                 context.registerService(Watch.class, client.watch(), dictionary),
                 context.registerService(Leases.class, client.leases(), dictionary),
                 context.registerService(Locks.class, client.locks(), dictionary),
-                context.registerService(Client.class, new Shared(client.keyValue(), client.watch(), client.leases(), client.locks()), dictionary));
+                context.registerService(
+                        Client.class,
+                        new Shared(client.keyValue(), client.watch(), client.leases(), client.locks()),
+                        dictionary));
     }
 
     /** The client as a service, which none of its users may close for the others. */

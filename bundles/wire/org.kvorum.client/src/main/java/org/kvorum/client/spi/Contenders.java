@@ -57,19 +57,19 @@ final class Contenders {
         return deletions
                 .getOrDefault(LockQueue.key(name, lease.id()), CompletableFuture.completedFuture(null))
                 .thenCompose(gone -> entering.get())
-                .exceptionallyCompose(failure -> Errors.isRetryable(failure) && Errors.of(failure).isIndeterminate()
-                        ? retry(entering)
-                        : CompletableFuture.failedFuture(failure));
+                .exceptionallyCompose(failure ->
+                        Errors.isRetryable(failure) && Errors.of(failure).isIndeterminate()
+                                ? retry(entering)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     /** Completes when no other contender is before this one. Gives up as soon as {@code result} is done. */
     CompletableFuture<Void> awaitTurn(Contender contender, CompletableFuture<?> result) {
-        return retry(
-                        () -> {
-                            var turn = queue.awaitTurn(contender);
-                            var unused = result.whenComplete((lock, failure) -> turn.cancel(false));
-                            return turn;
-                        })
+        return retry(() -> {
+                    var turn = queue.awaitTurn(contender);
+                    var unused = result.whenComplete((lock, failure) -> turn.cancel(false));
+                    return turn;
+                })
                 .exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.COMPACTED)
                         ? awaitTurn(contender, result)
                         : CompletableFuture.failedFuture(failure));
@@ -102,7 +102,8 @@ final class Contenders {
         var deletion = new CompletableFuture<Void>();
         synchronized (shared) {
             var users = Objects.requireNonNull(shared.get(key));
-            if (givenUp != null && (users.givenUp == null || givenUp.createRevision() >= users.givenUp.createRevision())) {
+            if (givenUp != null
+                    && (users.givenUp == null || givenUp.createRevision() >= users.givenUp.createRevision())) {
                 users.givenUp = givenUp;
             }
             left = users.givenUp;
@@ -154,6 +155,7 @@ final class Contenders {
     /** Begins to watch for the deletion of a contender's key. */
     Watch.Watching watchDeletion(Contender contender, WatchListener listener) {
         return watch.watch(
-                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1), listener);
+                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1),
+                listener);
     }
 }

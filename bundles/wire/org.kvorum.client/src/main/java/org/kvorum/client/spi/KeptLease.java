@@ -90,9 +90,11 @@ public final class KeptLease implements HeldLease {
     @Override
     public CompletableFuture<Void> release() {
         over.complete(false);
-        return revocation.get().exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(failure));
+        return revocation
+                .get()
+                .exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)
+                        ? CompletableFuture.completedFuture(null)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Stops the renewals. The lease counts as lost, but its keys stay until it expires. */

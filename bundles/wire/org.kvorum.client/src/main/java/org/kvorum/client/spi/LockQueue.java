@@ -55,7 +55,9 @@ public final class LockQueue {
 
     /** Returns the read of the first contender. */
     public static Get first(Bytes name) {
-        return Get.of(keys(name)).sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING).limit(1);
+        return Get.of(keys(name))
+                .sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING)
+                .limit(1);
     }
 
     /** Enters at the end of the queue. A lease that is in the queue already keeps its place and its old value. */
@@ -91,7 +93,8 @@ public final class LockQueue {
 
     /** Writes a new value to the key of a contender, unless it is gone; the outcome tells which. */
     public CompletableFuture<TxnResult> setValue(Bytes key, long createRevision, Bytes value, long lease) {
-        return keyValue.txn(Txn.when(createdAt(key, createRevision)).then(Put.of(key, value).lease(lease)));
+        return keyValue.txn(
+                Txn.when(createdAt(key, createRevision)).then(Put.of(key, value).lease(lease)));
     }
 
     /** Deletes the key of a contender, unless it is gone; the outcome tells which. */
@@ -134,14 +137,16 @@ public final class LockQueue {
                 } else if (found.entries().isEmpty()) {
                     come.complete(null);
                 } else {
-                    serial.execute(() -> watch(KeyRange.single(found.entries().get(0).key()), found.revision()));
+                    serial.execute(
+                            () -> watch(KeyRange.single(found.entries().get(0).key()), found.revision()));
                 }
             });
         }
 
         private void watch(KeyRange key, long revision) {
             if (!come.isDone()) {
-                var request = ResumingWatch.request(key, WatchRequest.of(key).deletesOnly().from(revision));
+                var request = ResumingWatch.request(
+                        key, WatchRequest.of(key).deletesOnly().from(revision));
                 watch = new ResumingWatch(watches, request, serial, this).start();
             }
         }

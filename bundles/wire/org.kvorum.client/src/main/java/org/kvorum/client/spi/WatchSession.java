@@ -84,7 +84,8 @@ public final class WatchSession implements Watch.Watching {
 
     private void open() {
         if (!over.isDone()) {
-            stream = new ResumingWatch(source, ResumingWatch.request(keys.span(), request.from(next)), serial, new Responses())
+            stream = new ResumingWatch(
+                            source, ResumingWatch.request(keys.span(), request.from(next)), serial, new Responses())
                     .start();
         }
     }
@@ -116,7 +117,8 @@ public final class WatchSession implements Watch.Watching {
 
     private void compacted(long compactRevision) {
         long from = next;
-        warn().addKeyValue("compact-revision", compactRevision).log("a compaction has removed revisions that a watch had not seen");
+        warn().addKeyValue("compact-revision", compactRevision)
+                .log("a compaction has removed revisions that a watch had not seen");
         next = Math.max(next, compactRevision);
         call(() -> listener.compacted(from, compactRevision));
         open();
@@ -143,6 +145,9 @@ public final class WatchSession implements Watch.Watching {
     }
 
     private org.slf4j.spi.LoggingEventBuilder warn() {
-        return LoggerFactory.getLogger(WatchSession.class).atWarn().addKeyValue("listener", listener).addKeyValue("revision", next);
+        return LoggerFactory.getLogger(WatchSession.class)
+                .atWarn()
+                .addKeyValue("listener", listener)
+                .addKeyValue("revision", next);
     }
 }

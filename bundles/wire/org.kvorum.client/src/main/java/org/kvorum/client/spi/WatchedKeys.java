@@ -48,8 +48,12 @@ record WatchedKeys(List<KeyRange> keys, KeyRange span) {
     SortedMap<Long, List<WatchEvent>> select(List<WatchEvent> events) {
         var byRevision = new TreeMap<Long, List<WatchEvent>>();
         for (var event : events) {
-            if (keys.size() == 1 || keys.stream().anyMatch(range -> range.contains(event.entry().key()))) {
-                byRevision.computeIfAbsent(event.entry().modRevision(), revision -> new ArrayList<>(1)).add(event);
+            if (keys.size() == 1
+                    || keys.stream()
+                            .anyMatch(range -> range.contains(event.entry().key()))) {
+                byRevision
+                        .computeIfAbsent(event.entry().modRevision(), revision -> new ArrayList<>(1))
+                        .add(event);
             }
         }
         return byRevision;

@@ -14,6 +14,7 @@ import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.rpc.WatchSource;
 
 /** The watches of a client. */
+@SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class Watches implements Watch {
     private final WatchSource source;
     private final Scheduler scheduler;

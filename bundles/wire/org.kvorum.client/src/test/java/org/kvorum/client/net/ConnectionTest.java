@@ -41,7 +41,14 @@ final class ConnectionTest {
     private final Balancer balancer = new Balancer(
             List.of("127.0.0.1:" + listener.getLocalPort()),
             new Dialer(
-                    new ConnectionOptions(ConnectionOptions.tls(TlsFiles.NONE, "", false), false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, 100),
+                    new ConnectionOptions(
+                            ConnectionOptions.tls(TlsFiles.NONE, "", false),
+                            false,
+                            Duration.ZERO,
+                            Duration.ZERO,
+                            Duration.ZERO,
+                            false,
+                            100),
                     scheduler),
             Balancer.Policy.PICK_FIRST);
     private final RpcClient client = new RpcClient(balancer, Credentials.NONE, scheduler);
@@ -166,12 +173,14 @@ final class ConnectionTest {
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
             peer.answer(1, data);
-            assertThat(failure(call)).hasMessageContaining(reason).matches(error -> Errors.of(error).isIndeterminate());
+            assertThat(failure(call)).hasMessageContaining(reason).matches(error -> Errors.of(error)
+                    .isIndeterminate());
 
             var next = client.call(Method.PUT, REQUEST, PATIENT);
             peer.next(Frames.HEADERS);
             peer.headers(3, Frames.END_STREAM, ":status", "200", "grpc-status", "3", "grpc-message", "%C3%A4 100%");
-            assertThat(failure(next)).hasMessage("\u00e4 100%").matches(error -> !Errors.of(error).isIndeterminate());
+            assertThat(failure(next)).hasMessage("\u00e4 100%").matches(error -> !Errors.of(error)
+                    .isIndeterminate());
         }
     }
 

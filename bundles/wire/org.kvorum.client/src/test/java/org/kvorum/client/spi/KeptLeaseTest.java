@@ -24,7 +24,8 @@ final class KeptLeaseTest {
     private final VirtualTime time = new VirtualTime();
     private final List<Long> askedAt = new ArrayList<>();
     private final List<CompletableFuture<Void>> answers = new ArrayList<>();
-    private final KeptLease lease = new KeptLease(1, TTL, 0, this::renew, () -> CompletableFuture.completedFuture(null), time);
+    private final KeptLease lease =
+            new KeptLease(1, TTL, 0, this::renew, () -> CompletableFuture.completedFuture(null), time);
 
     private CompletableFuture<Void> renew(Duration timeout) {
         var answer = new CompletableFuture<Void>();
