@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kvorum.api.client.KvorumException;
@@ -18,6 +19,7 @@ import org.kvorum.client.net.Dialer;
 import org.kvorum.client.net.NameServer;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.AbstractClient;
@@ -226,9 +228,10 @@ public final class KvorumClient extends AbstractClient {
             var rpc = new RpcClient(balancer, credentials, scheduler);
             if (!syncInterval.isZero()) {
                 balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(CONNECT_TIMEOUT))
-                        .exceptionallyAsync(
-                                failure -> Stream.concat(balancer.endpoints().stream(), seeds.get().stream())
-                                        .toList(),
+                        .exceptionallyComposeAsync(
+                                failure -> Errors.isRetryable(failure)
+                                        ? CompletableFuture.completedFuture(Stream.concat(balancer.endpoints().stream(), seeds.get().stream()).toList())
+                                        : CompletableFuture.failedFuture(failure),
                                 scheduler));
             }
             return over(rpc, timeout, () -> {

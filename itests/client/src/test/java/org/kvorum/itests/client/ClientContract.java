@@ -321,7 +321,7 @@ abstract class ClientContract {
         assertThat(cache.revision()).isEqualTo(revision);
         client.close();
         assertThat(heard.next()).startsWith("ended: ");
-        assertThatThrownBy(cache::entries).isInstanceOf(KvorumException.class);
+        assertThatThrownBy(cache::entries).isSameAs(cache.ended().get());
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -155,6 +156,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
     /**
      * Replaces the endpoints at intervals, until the balancer is closed. After a failed or empty answer, they stay.
+     * If all endpoints use TLS, those without it are not taken.
      *
      * @param source finds the current endpoints, usually with {@link RpcClient#clientUrls}
      */
@@ -163,7 +165,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
             return;
         }
         scheduler.schedule(interval, () -> {
-            var unused = source.get().whenComplete((found, failure) -> {
+            var unused = source.get().thenApply(this::withoutDowngrade).whenComplete((found, failure) -> {
                 var log = LoggerFactory.getLogger(Balancer.class);
                 if (failure != null) {
                     log.atWarn()
@@ -176,6 +178,11 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                 sync(interval, source);
             });
         });
+    }
+
+    private List<String> withoutDowngrade(List<String> found) {
+        Predicate<String> secure = endpoint -> Endpoint.parse(endpoint).usesTls(dialer.options().tlsByDefault());
+        return endpoints().stream().allMatch(secure) ? found.stream().filter(secure).toList() : found;
     }
 
     @Override

@@ -37,7 +37,8 @@ public final class PrefixCache implements AutoCloseable {
     private final Client client;
     private final KeyRange keys;
     private final WatchListener listener;
-    private final CompletableFuture<PrefixCache> ready;
+    private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
+    private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
 
     /** This object's monitor guards all state. The listener is called without it. */
     private SortedMap<Bytes, Entry> entries = new TreeMap<>();
@@ -49,7 +50,6 @@ public final class PrefixCache implements AutoCloseable {
     private PrefixCache(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         this.client = client;
         this.keys = keys;
-        this.ready = new CompletableFuture<>();
         this.listener = listener.apply(this);
     }
 
@@ -96,6 +96,11 @@ public final class PrefixCache implements AutoCloseable {
         return revision;
     }
 
+    /** Returns a future that completes with the reason if the cache cannot follow any more, unless it was closed. */
+    public CompletableFuture<KvorumException> ended() {
+        return ended.copy();
+    }
+
     private SortedMap<Bytes, Entry> current() {
         if (end != null) {
             throw end;
@@ -126,6 +131,7 @@ public final class PrefixCache implements AutoCloseable {
 
     private void fail(KvorumException reason) {
         if (stop(reason) && !ready.completeExceptionally(reason)) {
+            ended.complete(reason);
             listener.ended(reason);
         }
     }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.text.JsonString;
@@ -62,6 +63,11 @@ public final class ServiceDiscovery implements AutoCloseable {
     /** Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
     public List<String> addresses() {
         return addresses(instances);
+    }
+
+    /** Returns {@link PrefixCache#ended()}. */
+    public CompletableFuture<KvorumException> ended() {
+        return instances.ended();
     }
 
     private static List<String> addresses(PrefixCache cache) {

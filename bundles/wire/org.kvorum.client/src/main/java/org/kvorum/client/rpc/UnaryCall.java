@@ -20,7 +20,9 @@ import org.kvorum.bytes.Bytes;
 
 /** A unary call with its attempts and its deadline. Thread-safe. */
 final class UnaryCall implements ResponseStream {
+    /** Limits the attempts that members have taken. The wait for a connection or a leader ends only at the deadline. */
     private static final int ATTEMPTS_MAX = 100;
+
     private static final int LOGINS_MAX = 3;
     private static final Duration PAUSE_MAX = Duration.ofMillis(250);
 
@@ -138,7 +140,7 @@ final class UnaryCall implements ResponseStream {
         if (lastError == null || !lastError.isIndeterminate() || !NOT_EXECUTED.contains(error.code())) {
             lastError = error;
         }
-        if (again && failures < ATTEMPTS_MAX) {
+        if (again && (failures < ATTEMPTS_MAX || NOT_EXECUTED.contains(error.code()))) {
             scheduler.schedule(scheduler.backoff(failures++, PAUSE_MAX), () -> serial.execute(this::send));
         } else {
             result.completeExceptionally(lastError);
