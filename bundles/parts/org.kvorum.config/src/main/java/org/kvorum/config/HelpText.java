@@ -35,7 +35,7 @@ public final class HelpText {
             for (var setting : Setting.all()) {
                 if (setting.group() == group) {
                     text.append(
-                            "  %s '%s'\n    %s\n".formatted(setting, FlagSyntax.defaultOf(setting), setting.help()));
+                            "  " + setting + " '" + FlagSyntax.defaultOf(setting) + "'\n    " + setting.help() + "\n");
                 }
             }
         }

@@ -79,7 +79,7 @@ final class SettingTableTest {
 
     private static String row(String name, String kind, String byDefault, String help) {
         var shown = byDefault.isEmpty() ? "" : "`" + byDefault + "`";
-        return "| `%s` | %s | %s | %s |\n"
-                .formatted(name, kind, shown, help.replace("|", "\\|").replace("*", "\\*"));
+        return "| `" + name + "` | " + kind + " | " + shown + " | "
+                + help.replace("|", "\\|").replace("*", "\\*") + " |\n";
     }
 }
