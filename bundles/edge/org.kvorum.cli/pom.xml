@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
+      <artifactId>org.kvorum.client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

@@ -21,13 +21,13 @@
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.osgi</groupId>
       <artifactId>osgi.core</artifactId>
       <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
     </dependency>
     <!-- the SDK is inside the bundle -->
     <dependency>
@@ -88,17 +88,6 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp-common</artifactId>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

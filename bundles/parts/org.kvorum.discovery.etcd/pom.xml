@@ -22,15 +22,11 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

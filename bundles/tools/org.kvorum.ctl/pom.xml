@@ -27,6 +27,14 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.frames</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.proto</artifactId>
     </dependency>
     <dependency>

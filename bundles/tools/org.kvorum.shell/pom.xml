@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
     <dependency>
@@ -35,10 +39,6 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

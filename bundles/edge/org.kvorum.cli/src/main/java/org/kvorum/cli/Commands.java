@@ -6,20 +6,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Command;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Verb;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
+import org.kvorum.cli.help.Catalogue;
+import org.kvorum.cli.help.Help;
+import org.kvorum.cli.help.Route;
 import org.kvorum.cli.text.Output;
 import org.kvorum.cli.text.Suggestions;
-import org.kvorum.cli.verb.Call;
-import org.kvorum.cli.verb.Catalogue;
-import org.kvorum.cli.verb.Command;
-import org.kvorum.cli.verb.Help;
-import org.kvorum.cli.verb.Manual;
-import org.kvorum.cli.verb.Route;
-import org.kvorum.cli.verb.Verb;
 
 /** All commands. Immutable and thread-safe: several command lines may run at once. */
 public final class Commands {
@@ -60,7 +61,7 @@ public final class Commands {
             if (!failure.text().isEmpty()) {
                 boolean usage = failure.code() == CommandFailure.BAD_ARGUMENTS;
                 new Output(execution.streams().errors())
-                        .line("Error: " + failure.text())
+                        .line("Error: " + failure.text() + (program.isEmpty() ? "" : GoStatus.advice(failure.text())))
                         .text(usage ? help.hint(route.path()) : "")
                         .flush();
             }

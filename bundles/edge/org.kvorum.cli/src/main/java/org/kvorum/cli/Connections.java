@@ -1,22 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli;
 
-import io.grpc.Channel;
 import java.io.IOException;
 import java.util.List;
+import org.kvorum.client.rpc.RpcClient;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The connections of one command line. Channels are opened on demand and closed together. */
+/** The connections of one command line. They are opened on demand and closed together. Thread-safe. */
 @ConsumerType
 public interface Connections extends AutoCloseable {
     /** Returns the endpoints as the user has written them, at least one. */
     List<String> endpoints();
 
-    /** Returns a channel to whichever endpoint is reachable. */
-    Channel any();
+    /**
+     * Returns a client of whichever endpoint is reachable. May wait for a login.
+     *
+     * @throws CommandFailure if the login fails
+     */
+    RpcClient any();
 
-    /** Returns a channel to one endpoint. It need not be one of {@link #endpoints()}. */
-    Channel to(String endpoint);
+    /** Returns a client of one endpoint, as {@link #any()} does. It need not be one of {@link #endpoints()}. */
+    RpcClient to(String endpoint);
 
     /**
      * Returns the body of an HTTP GET request to an endpoint.

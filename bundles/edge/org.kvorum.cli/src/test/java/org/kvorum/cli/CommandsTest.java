@@ -3,15 +3,13 @@ package org.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kvorum.cli.command.PlainConnections;
 
 class CommandsTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -24,42 +22,6 @@ class CommandsTest {
         public long nanoTime() {
             return 0;
         }
-    }
-
-    /** A channel that fails the test when it is used. */
-    private static final class Unused extends Channel implements Connections {
-        @Override
-        public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-            throw new AssertionError("called " + method.getFullMethodName());
-        }
-
-        @Override
-        public String authority() {
-            return "unused";
-        }
-
-        @Override
-        public List<String> endpoints() {
-            return List.of("unused");
-        }
-
-        @Override
-        public Channel any() {
-            return this;
-        }
-
-        @Override
-        public Channel to(String endpoint) {
-            return this;
-        }
-
-        @Override
-        public String page(String endpoint, String path) {
-            throw new AssertionError("asked for " + path);
-        }
-
-        @Override
-        public void close() {}
     }
 
     private int run(String... words) {
@@ -124,7 +86,7 @@ class CommandsTest {
 
     @Test
     void requestThatIsTooLargeIsNotSent() {
-        assertThat(run(flags -> new Unused(), "put", "key", "x".repeat(2 * 1024 * 1024)))
+        assertThat(run(flags -> new PlainConnections(List.of("127.0.0.1:1"), Optional.empty()), "put", "key", "x".repeat(2 * 1024 * 1024)))
                 .isEqualTo(1);
         assertThat(errors())
                 .endsWith("Error: rpc error: code = ResourceExhausted desc = trying to send message larger than max"

@@ -3,10 +3,10 @@ package org.kvorum.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Channel;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kvorum.client.rpc.RpcClient;
 
 final class EndpointHealthTest {
     /** Connections that fail to authenticate. */
@@ -17,12 +17,12 @@ final class EndpointHealthTest {
         }
 
         @Override
-        public Channel any() {
+        public RpcClient any() {
             throw new CommandFailure(CommandFailure.BAD_CONNECTION, "who are you?");
         }
 
         @Override
-        public Channel to(String endpoint) {
+        public RpcClient to(String endpoint) {
             return any();
         }
 

@@ -14,8 +14,10 @@ import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
 import org.kvorum.proto.etcdserverpb.LeaseGrpc;
 import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
 import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
+import org.kvorum.proto.etcdserverpb.PutResponse;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.proto.etcdserverpb.ResponseOp;
 import org.kvorum.proto.etcdserverpb.TxnRequest;
 import org.kvorum.proto.etcdserverpb.TxnResponse;
 import org.kvorum.proto.mvccpb.KeyValue;
@@ -53,7 +55,10 @@ final class LockTest {
     private static final class Keys extends KVGrpc.KVImplBase {
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> reply) {
-            reply.onNext(TxnResponse.newBuilder().setSucceeded(true).build());
+            reply.onNext(TxnResponse.newBuilder().setSucceeded(true)
+                    .addResponses(ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()))
+                    .addResponses(ResponseOp.newBuilder().setResponseRange(RangeResponse.getDefaultInstance()))
+                    .build());
             reply.onCompleted();
         }
 

@@ -2,39 +2,38 @@
 package org.kvorum.cli;
 
 import io.grpc.BindableService;
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
 import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.kvorum.cli.command.PlainConnections;
+import org.kvorum.client.rpc.Credentials;
 
-/** Runs command lines against gRPC services of a test, over an in-process channel. */
-final class Served extends BareHost implements Connections {
+/** Runs command lines against gRPC services of a test. */
+final class Served extends BareHost {
     private final Server server;
-    private final ManagedChannel channel;
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    private final List<Runnable> ends = new ArrayList<>();
     private final Stop stop = new Stop();
     private Optional<Programs> programs = Optional.empty();
     private List<String> endpoints = List.of("one:2379");
+    private boolean terminal;
     private InputStream input = InputStream.nullInputStream();
 
     Served(BindableService... services) throws IOException {
-        String name = InProcessServerBuilder.generateName();
-        var builder = InProcessServerBuilder.forName(name);
+        var builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
         for (BindableService service : services) {
             builder.addService(service);
         }
         server = builder.build().start();
-        channel = InProcessChannelBuilder.forName(name).build();
     }
 
     Served input(String text) {
@@ -56,8 +55,18 @@ final class Served extends BareHost implements Connections {
         return this;
     }
 
+    Served terminal() {
+        terminal = true;
+        return this;
+    }
+
+    @Override
+    public boolean isTerminal() {
+        return terminal;
+    }
+
     int run(String... words) {
-        return run(flags -> this, words);
+        return run(flags -> connections(Credentials.of(flags.text("user"), "")), words);
     }
 
     int run(Connector connector, String... words) {
@@ -80,19 +89,14 @@ final class Served extends BareHost implements Connections {
         return stop;
     }
 
-    @Override
-    public List<String> endpoints() {
-        return endpoints;
-    }
-
-    @Override
-    public Channel any() {
-        return channel;
-    }
-
-    @Override
-    public Channel to(String endpoint) {
-        return channel;
+    /** Returns connections that stay open until the end, so that a test sees whether a command ends its own calls. */
+    private Connections connections(Credentials user) {
+        return new PlainConnections(endpoints, "127.0.0.1:" + server.getPort(), user, Optional.of("")) {
+            @Override
+            public void close() {
+                ends.add(super::close);
+            }
+        };
     }
 
     @Override
@@ -100,17 +104,8 @@ final class Served extends BareHost implements Connections {
         return programs;
     }
 
-    @Override
-    public String page(String endpoint, String path) throws IOException {
-        throw new IOException("nothing is served over HTTP");
-    }
-
-    /** Keeps the channel open for the next command line. */
-    @Override
-    public void close() {}
-
     void end() {
-        channel.shutdownNow();
+        ends.forEach(Runnable::run);
         server.shutdownNow();
     }
 }

@@ -52,6 +52,29 @@ final class SnapshotSaveTest {
     }
 
     @Test
+    void showsItsProgressOnlyAtATerminal() throws IOException {
+        served.end();
+        served = new Served(new MaintenanceGrpc.MaintenanceImplBase() {
+            @Override
+            public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> reply) {
+                var part = SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(new byte[1024]));
+                reply.onNext(part.setRemainingBytes(1024).build());
+                reply.onNext(part.setRemainingBytes(0).build());
+                reply.onNext(part.setBlob(ByteString.copyFrom(new byte[32])).build());
+                reply.onCompleted();
+            }
+        });
+        String file = folder.resolve("db").toString();
+
+        assertThat(served.run("snapshot", "save", file)).isZero();
+        assertThat(served.output()).isEqualTo("Snapshot saved at " + file + "\n");
+
+        assertThat(served.terminal().run("snapshot", "save", file)).isZero();
+        assertThat(served.output())
+                .containsPattern("\r 1.0 kB / 2.0 kB \\[={25} {25}] 50% .*B/s *\r 2.0 kB / 2.0 kB \\[={50}] 100% .*B/s *\nSnap");
+    }
+
+    @Test
     void failedWriteCancelsTheStream() throws Exception {
         assumeThat(FULL).exists();
         Files.createSymbolicLink(folder.resolve("db.part"), FULL);

@@ -29,7 +29,7 @@ final class WatchResumeTest {
                 public void onNext(WatchRequest request) {
                     begun.add(request.getCreateRequest().getStartRevision());
                     if (begun.size() == 2) {
-                        reply.onError(Status.INTERNAL.asRuntimeException());
+                        reply.onError(Status.PERMISSION_DENIED.asRuntimeException());
                         return;
                     }
                     reply.onNext(at(5).setCreated(true).build());

@@ -90,7 +90,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.gate = new MemberGate(
                 member, metrics, slowCalls, loop, Duration.ofMillis(settings.get(Setting.ELECTION_TIMEOUT)));
         this.methods = new GrpcMethods(mounts, gate, longAnswers, environment.ticker());
-        this.localChannel = new LocalChannel(methods);
+        this.localChannel = new LocalChannel(methods, loop);
         if (settings.get(Setting.METRICS).equals("extensive")) {
             mounts.timeCalls();
         }

@@ -1,67 +1,209 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.inprocess.AnonymousInProcessSocketAddress;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;
+import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.Request;
 
-/**
- * A channel to the member's services without a socket, for bundles that are gRPC clients. It is created at the first
- * request, because most processes do not use it.
- */
-final class LocalChannel implements AutoCloseable {
+/** A channel to the member's services without a socket, for other bundles. Its calls may do everything. Thread-safe. */
+final class LocalChannel implements RpcChannel, AutoCloseable {
     private final CallHandler methods;
-    private @Nullable Server server;
-    private @Nullable ManagedChannel channel;
-    private boolean closed;
+    private final Executor loop;
+    private final Set<Call> calls = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
 
-    LocalChannel(CallHandler methods) {
+    /**
+     * Creates a channel.
+     *
+     * @param loop passes the requests to the methods, in order
+     */
+    LocalChannel(CallHandler methods, Executor loop) {
         this.methods = methods;
-    }
-
-    /** Returns the channel. The first call creates it. After {@link #close}, it refuses all calls. */
-    synchronized Channel channel() {
-        if (channel == null) {
-            var address = new AnonymousInProcessSocketAddress();
-            if (!closed) {
-                server = serve(address);
-            }
-            channel =
-                    InProcessChannelBuilder.forAddress(address).directExecutor().build();
-            if (closed) {
-                channel.shutdownNow();
-            }
-        }
-        return channel;
-    }
-
-    private Server serve(AnonymousInProcessSocketAddress address) {
-        try {
-            return InProcessServerBuilder.forAddress(address)
-                    .directExecutor()
-                    .fallbackHandlerRegistry(new LocalCalls(methods))
-                    .build()
-                    .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        this.loop = loop;
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (channel != null) {
-            channel.shutdownNow();
+    public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
+        var call = new Call(method, metadata, responses);
+        calls.add(call);
+        if (closed) {
+            call.stop();
+        } else {
+            call.onLoop(() -> call.events = methods.open(call));
         }
-        if (server != null) {
-            server.shutdownNow();
+        return call;
+    }
+
+    /** Ends all calls, and refuses later ones. */
+    @Override
+    public void close() {
+        closed = true;
+        calls.forEach(Call::stop);
+    }
+
+    /** Both ends of a call. It runs until it is removed from {@link #calls}. */
+    private final class Call implements Exchange, RequestStream {
+        private final String method;
+        private final Map<String, String> metadata;
+        private final ResponseStream responses;
+
+        /** These belong to the loop. */
+        private final Queue<Bytes> requests = new ArrayDeque<>();
+
+        private @Nullable CallEvents events;
+        private int wanted;
+        private boolean halfClosed;
+
+        Call(String method, Map<String, String> metadata, ResponseStream responses) {
+            this.method = method;
+            this.metadata = metadata;
+            this.responses = responses;
+        }
+
+        /** Makes a change, and then passes on the requests that the method has asked for. */
+        private void onLoop(Runnable change) {
+            loop.execute(() -> {
+                change.run();
+                for (var target = events; target != null && calls.contains(this); ) {
+                    if (wanted > 0 && !requests.isEmpty()) {
+                        wanted--;
+                        target.onMessage(Request.of(requests.remove()));
+                    } else if (halfClosed && requests.isEmpty()) {
+                        halfClosed = false;
+                        target.onHalfClose();
+                    } else {
+                        return;
+                    }
+                }
+            });
+        }
+
+        private void tell(Consumer<CallEvents> event) {
+            onLoop(() -> Optional.ofNullable(events).ifPresent(event));
+        }
+
+        @Override
+        public void next(Bytes request) {
+            onLoop(() -> requests.add(request));
+        }
+
+        @Override
+        public void halfClosed() {
+            onLoop(() -> halfClosed = true);
+        }
+
+        @Override
+        public void request(int messages) {
+            onLoop(() -> wanted += messages);
+        }
+
+        @Override
+        public void cancelled() {
+            if (calls.remove(this)) {
+                tell(CallEvents::onCancel);
+            }
+        }
+
+        @Override
+        public void ready() {
+            if (calls.contains(this)) {
+                tell(CallEvents::onReady);
+            }
+        }
+
+        synchronized void stop() {
+            if (calls.remove(this)) {
+                responses.fail(RpcException.of(ErrorCode.STOPPED));
+                tell(CallEvents::onCancel);
+            }
+        }
+
+        @Override
+        public String method() {
+            return method;
+        }
+
+        @Override
+        public @Nullable String header(String name) {
+            return metadata.get(name);
+        }
+
+        @Override
+        public boolean isInProcess() {
+            return true;
+        }
+
+        @Override
+        public @Nullable SocketAddress remoteAddress() {
+            return null;
+        }
+
+        @Override
+        public @Nullable String certificateUser() {
+            return null;
+        }
+
+        @Override
+        public boolean isReady() {
+            return responses.isReady();
+        }
+
+        @Override
+        public void readyBytes(int limit) {
+            // The client has the queue, and so the limit.
+        }
+
+        @Override
+        public synchronized void send(Bytes message) {
+            if (calls.contains(this)) {
+                responses.send(message);
+            }
+        }
+
+        @Override
+        public synchronized void answer(Bytes message) {
+            send(message);
+            end(StatusCode.OK, "");
+        }
+
+        @Override
+        public void begin(int length) {
+            throw new UnsupportedOperationException("messages in the same process have one part");
+        }
+
+        @Override
+        public void part(Bytes content) {
+            throw new UnsupportedOperationException("messages in the same process have one part");
+        }
+
+        @Override
+        public synchronized void end(StatusCode code, String text) {
+            if (calls.remove(this)) {
+                if (code == StatusCode.OK) {
+                    responses.complete();
+                } else {
+                    responses.fail(new RpcException(code, text));
+                }
+                tell(CallEvents::onComplete);
+            }
         }
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
-import io.grpc.Channel;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -13,6 +12,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.rpc.ClientEndpointReady;
+import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.telemetry.Exposition;
@@ -127,7 +127,7 @@ final class ServedMember implements AutoCloseable {
                     .thenRun(() -> ready = context.registerService(
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
             slowRequests = context.registerService(SlowRequests.class, opened.slowRequests(), properties);
-            channel = context.registerService(Channel.class, new ChannelService(opened.localChannel()), properties);
+            channel = context.registerService(RpcChannel.class, opened.localChannel(), properties);
         } catch (UncheckedIOException | IllegalArgumentException e) {
             LOG.atError()
                     .addMarker(MarkerFactory.getMarker("fatal"))

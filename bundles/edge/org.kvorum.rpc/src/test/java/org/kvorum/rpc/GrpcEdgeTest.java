@@ -14,6 +14,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -25,7 +26,35 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.proto.etcdserverpb.*;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.proto.etcdserverpb.AlarmRequest;
+import org.kvorum.proto.etcdserverpb.AuthGrpc;
+import org.kvorum.proto.etcdserverpb.AuthStatusRequest;
+import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
+import org.kvorum.proto.etcdserverpb.DefragmentRequest;
+import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
+import org.kvorum.proto.etcdserverpb.HashKVRequest;
+import org.kvorum.proto.etcdserverpb.LeaseGrantRequest;
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
+import org.kvorum.proto.etcdserverpb.LeaseLeasesRequest;
+import org.kvorum.proto.etcdserverpb.LeaseRevokeRequest;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import org.kvorum.proto.etcdserverpb.MemberListRequest;
+import org.kvorum.proto.etcdserverpb.PutRequest;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.proto.etcdserverpb.ResponseHeader;
+import org.kvorum.proto.etcdserverpb.SnapshotRequest;
+import org.kvorum.proto.etcdserverpb.SnapshotResponse;
+import org.kvorum.proto.etcdserverpb.StatusRequest;
+import org.kvorum.proto.etcdserverpb.TxnRequest;
+import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
+import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
+import org.kvorum.proto.etcdserverpb.WatchProgressRequest;
+import org.kvorum.proto.etcdserverpb.WatchRequest;
+import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.rpc.fake.FakeMember;
 
 final class GrpcEdgeTest {
@@ -217,38 +246,40 @@ final class GrpcEdgeTest {
     @Test
     void answersAllRequestsOfAClientThatSendsBeforeItReads() throws Exception {
         int many = 20_000;
-        for (var channel : List.of(fixture.channel, fixture.edge.localChannel().channel())) {
-            var answers = new AtomicInteger();
-            var end = new CompletableFuture<Status>();
-            var call = channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
-            call.start(
-                    new ClientCall.Listener<>() {
-                        @Override
-                        public void onMessage(LeaseKeepAliveResponse answer) {
-                            answers.incrementAndGet();
-                        }
+        var answers = new AtomicInteger();
+        var end = new CompletableFuture<Status>();
+        var call = fixture.channel.newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onMessage(LeaseKeepAliveResponse answer) {
+                        answers.incrementAndGet();
+                    }
 
-                        @Override
-                        public void onClose(Status status, Metadata trailers) {
-                            end.complete(status);
-                        }
-                    },
-                    new Metadata());
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.complete(status);
+                    }
+                },
+                new Metadata());
 
-            for (int i = 1; i <= many; i++) {
-                call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(i).build());
-            }
-            call.halfClose();
-            for (int i = 0; i < many; i++) {
-                call.request(1);
-            }
-
-            assertThat(end)
-                    .succeedsWithin(2, TimeUnit.MINUTES)
-                    .extracting(Status::getCode)
-                    .isEqualTo(Status.Code.OK);
-            assertThat(answers).hasValue(many);
+        for (int i = 1; i <= many; i++) {
+            call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(i).build());
         }
+        call.halfClose();
+        for (int i = 0; i < many; i++) {
+            call.request(1);
+        }
+
+        assertThat(end)
+                .succeedsWithin(2, TimeUnit.MINUTES)
+                .extracting(Status::getCode)
+                .isEqualTo(Status.Code.OK);
+        assertThat(answers).hasValue(many);
+
+        var local = LocalCall.of(fixture.edge.localChannel(), Method.LEASE_KEEP_ALIVE, Collections.nCopies(many, LeaseKeepAliveRequest.newBuilder().setID(1).build()));
+        assertThat(local.end.get()).isEqualTo(StatusCode.OK);
+        assertThat(local.responses).hasValue(many);
     }
 
     @Test

@@ -2,26 +2,21 @@
 package org.kvorum.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kvorum.proto.etcdserverpb.KVGrpc;
-import org.kvorum.proto.etcdserverpb.PutRequest;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
 
 final class LocalChannelTest {
     @Test
     void refusesCallsAfterItIsClosed() {
         var local = new LocalChannel(call -> {
             throw new AssertionError("no call arrives");
-        });
+        }, Runnable::run);
 
         local.close();
 
-        assertThatThrownBy(() -> KVGrpc.newBlockingStub(local.channel()).put(PutRequest.getDefaultInstance()))
-                .isInstanceOfSatisfying(
-                        StatusRuntimeException.class,
-                        refusal -> assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
+        assertThat(LocalCall.of(local, Method.PUT, List.of()).end).isCompletedWithValue(StatusCode.UNAVAILABLE);
     }
 }

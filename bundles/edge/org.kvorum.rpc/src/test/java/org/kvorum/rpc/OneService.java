@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
-import io.grpc.Channel;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.rpc.RpcChannel;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceEvent;
@@ -55,9 +55,8 @@ final class OneService {
         listeners.get(listeners.size() - 1).serviceChanged(new ServiceEvent(ServiceEvent.MODIFIED, reference));
     }
 
-    Channel channel() {
-        var service = (ChannelService) Objects.requireNonNull(registered.get(Channel.class.getName()));
-        return service.channel().channel();
+    RpcChannel channel() {
+        return (RpcChannel) Objects.requireNonNull(registered.get(RpcChannel.class.getName()));
     }
 
     /** The behaviour of a fake. */

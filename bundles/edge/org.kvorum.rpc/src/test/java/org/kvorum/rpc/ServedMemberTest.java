@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,9 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.api.member.Method;
 import org.kvorum.http.EventLoops;
-import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
 import org.osgi.framework.BundleContext;
@@ -64,10 +66,10 @@ final class ServedMemberTest {
         try (var loops = EventLoops.start(1);
                 var member = new ServedMember(framework.context(), "n1", new FakeMember(), environment)) {
             member.serve(loops, status -> {});
-            var unused = KVGrpc.newBlockingStub(framework.channel())
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("a"))
-                            .build());
+            var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.get()).isEqualTo(StatusCode.OK);
+            // The warning follows the response.
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.get()).isEqualTo(StatusCode.OK);
 
             assertThat(warnings).as("one line for each call").hasValueGreaterThan(0);
         }

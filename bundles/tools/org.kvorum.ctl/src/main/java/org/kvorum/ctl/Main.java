@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.Map;
 import org.kvorum.cli.Commands;
 import org.kvorum.cli.Execution;
 import org.kvorum.cli.Streams;
@@ -21,7 +23,7 @@ public final class Main {
     private Main() {}
 
     /** Runs one command line and ends the process with its exit code. */
-    public static void main(String[] words) throws IOException {
+    public static void main(String[] words) throws IOException, GeneralSecurityException {
         if (Boolean.getBoolean("kvorumctl.rehearsal")) {
             Rehearsal.run();
             return;
@@ -32,9 +34,13 @@ public final class Main {
                 Channels.newInputStream(new FileInputStream(FileDescriptor.in).getChannel()),
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err));
-        var host = new SystemHost(System.getenv());
-        var execution = new Execution(new NettyConnector(host, streams), streams, host, exit.stop());
-        exit.with(Commands.ofProgram("kvorumctl").run(typed(List.of(words)), execution));
+        exit.with(run(typed(List.of(words)), streams, System.getenv(), exit));
+    }
+
+    static int run(List<String> words, Streams streams, Map<String, String> variables, Exit exit) {
+        var host = new SystemHost(variables);
+        return Commands.ofProgram("kvorumctl")
+                .run(words, new Execution(new FlagConnector(host, streams), streams, host, exit.stop()));
     }
 
     /** Returns the arguments as they were typed. Linux keeps the bytes that the JVM has replaced. */

@@ -313,7 +313,7 @@ public final class KvorumCommands {
         // only when a command connects, so that its help needs no member
         Connector connector = flags -> {
             var target = targets.find(wanted);
-            return new MemberConnections(targets.settingsOf(target.name()), target.channel(), environment.clock());
+            return new MemberConnections(targets.settingsOf(target.name()), target.channel());
         };
         var passwords = Optional.ofNullable((Passwords) session.get(PASSWORDS));
         // without a value, put would take all later lines of the session

@@ -1,29 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import io.grpc.Channel;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Connections;
-import org.kvorum.text.Url;
-import org.kvorum.tls.CertificateCheck;
-import org.kvorum.tls.ClientTls;
-import org.kvorum.tls.ClientTlsOptions;
+import org.kvorum.cli.NetworkConnections;
+import org.kvorum.client.net.ConnectionOptions;
+import org.kvorum.client.rpc.ChannelSource;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.tls.TlsFiles;
-import org.kvorum.tls.TlsProtocols;
 
 /**
  * The channel to a member of this process, and connections to the other members for {@code --cluster}. These use the
@@ -31,17 +24,16 @@ import org.kvorum.tls.TlsProtocols;
  * certificate: it sends neither keys nor credentials to other members.
  */
 final class MemberConnections implements Connections {
-    private static final int PAGE_MILLIS = 5_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final MemberSettings settings;
-    private final Channel own;
-    private final InstantSource clock;
-    private final Map<String, ManagedChannel> others = new ConcurrentHashMap<>();
+    private final Scheduler scheduler = Scheduler.system();
+    private final RpcClient own;
+    private @Nullable Connections others;
 
-    MemberConnections(MemberSettings settings, Channel own, InstantSource clock) {
+    MemberConnections(MemberSettings settings, RpcChannel own) {
         this.settings = settings;
-        this.own = own;
-        this.clock = clock;
+        this.own = new RpcClient(ChannelSource.of(own), Credentials.NONE, scheduler);
     }
 
     @Override
@@ -54,64 +46,45 @@ final class MemberConnections implements Connections {
     }
 
     @Override
-    public Channel any() {
+    public RpcClient any() {
         return own;
     }
 
     @Override
-    public Channel to(String other) {
-        return endpoints().contains(other) || urls().contains(other) ? own : others.computeIfAbsent(other, this::open);
-    }
-
-    private ManagedChannel open(String other) {
-        var url = Url.parse(other);
-        if (url.isSocket()) {
-            throw new CommandFailure(CommandFailure.BAD_CONNECTION, "the shell cannot connect to the socket " + other);
-        }
-        var builder = NettyChannelBuilder.forTarget("dns:///" + url.authority());
-        return (url.isSecure() ? builder.sslContext(tls()) : builder.usePlaintext()).build();
+    public RpcClient to(String other) {
+        return endpoints().contains(other) || urls().contains(other) ? own : others().to(other);
     }
 
     @Override
     public String page(String other, String path) throws IOException {
-        var connection = URI.create(other).resolve(path).toURL().openConnection();
-        connection.setConnectTimeout(PAGE_MILLIS);
-        connection.setReadTimeout(PAGE_MILLIS);
-        if (connection instanceof HttpsURLConnection secure && tls() instanceof JdkSslContext jdk) {
-            secure.setSSLSocketFactory(jdk.context().getSocketFactory());
-            if (acceptsAll()) {
-                secure.setHostnameVerifier((host, session) -> true);
+        return others().page(other, path);
+    }
+
+    private synchronized Connections others() {
+        if (others == null) {
+            boolean forClients = !settings.get(Setting.CLIENT_CERT_FILE).isEmpty();
+            var files = new TlsFiles(
+                    settings.get(forClients ? Setting.CLIENT_CERT_FILE : Setting.CERT_FILE),
+                    settings.get(forClients ? Setting.CLIENT_KEY_FILE : Setting.KEY_FILE),
+                    settings.get(Setting.TRUSTED_CA_FILE),
+                    "");
+            var tls = ConnectionOptions.tls(files, "", files.authorities().isEmpty());
+            var options = new ConnectionOptions(tls, false, TIMEOUT, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
+            try {
+                others = new NetworkConnections(endpoints(), options, Credentials.NONE, TIMEOUT);
+            } catch (IOException e) {
+                throw new CommandFailure(
+                        CommandFailure.BAD_CONNECTION, "cannot use the member's certificate: " + e.getMessage());
             }
         }
-        try (var page = connection.getInputStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    private boolean acceptsAll() {
-        return settings.get(Setting.TRUSTED_CA_FILE).isEmpty();
-    }
-
-    private SslContext tls() {
-        boolean forClients = !settings.get(Setting.CLIENT_CERT_FILE).isEmpty();
-        var files = new TlsFiles(
-                forClients ? settings.get(Setting.CLIENT_CERT_FILE) : settings.get(Setting.CERT_FILE),
-                forClients ? settings.get(Setting.CLIENT_KEY_FILE) : settings.get(Setting.KEY_FILE),
-                settings.get(Setting.TRUSTED_CA_FILE),
-                "");
-        try {
-            return ClientTls.contextOf(
-                    new ClientTlsOptions(
-                            files, "", acceptsAll(), CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of("h2")),
-                    clock);
-        } catch (IOException e) {
-            throw new CommandFailure(
-                    CommandFailure.BAD_CONNECTION, "cannot use the member's certificate: " + e.getMessage());
-        }
+        return others;
     }
 
     @Override
-    public void close() {
-        others.values().forEach(ManagedChannel::shutdownNow);
+    public synchronized void close() {
+        if (others != null) {
+            others.close();
+        }
+        scheduler.close();
     }
 }

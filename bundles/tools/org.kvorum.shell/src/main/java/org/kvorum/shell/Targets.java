@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import io.grpc.Channel;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -9,9 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.config.MemberDefinitions;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -21,18 +19,16 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 /** The members of this framework. Thread-safe. */
 @Component(service = Targets.class)
 public final class Targets {
-    private final BundleContext context;
     private final MemberDefinitions settings;
     private final ConcurrentMap<String, Member> members = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, ServiceReference<Channel>> channels = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, RpcChannel> channels = new ConcurrentHashMap<>();
 
     /** A member and the channel to its gRPC services. */
-    record Target(String name, Member member, Channel channel) {}
+    record Target(String name, Member member, RpcChannel channel) {}
 
     /** Creates the registry. Members are added and removed as their services come and go. */
     @Activate
-    public Targets(BundleContext context, @Reference MemberDefinitions settings) {
-        this.context = context;
+    public Targets(@Reference MemberDefinitions settings) {
         this.settings = settings;
     }
 
@@ -46,11 +42,11 @@ public final class Targets {
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "removeChannel")
-    void addChannel(ServiceReference<Channel> channel, Map<String, Object> properties) {
+    void addChannel(RpcChannel channel, Map<String, Object> properties) {
         channels.put(name(properties), channel);
     }
 
-    void removeChannel(ServiceReference<Channel> channel, Map<String, Object> properties) {
+    void removeChannel(RpcChannel channel, Map<String, Object> properties) {
         channels.remove(name(properties), channel);
     }
 
@@ -92,8 +88,7 @@ public final class Targets {
         if (channel == null) {
             throw new ShellException("member " + name + " serves no clients: the bundle org.kvorum.rpc is not active");
         }
-        // Only now, because this creates the channel, and most processes never need one.
-        return new Target(name, member, context.getService(channel));
+        return new Target(name, member, channel);
     }
 
     /** Returns the name of the only member, and fails if there are several. */

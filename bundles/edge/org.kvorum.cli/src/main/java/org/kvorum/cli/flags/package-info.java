@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Flags and how words become their values, with pflag's rules and error texts; picocli does the cutting. */
+/** Flags and arguments, and how words become their values, with pflag's rules and error texts. */
 @NullMarked
 package org.kvorum.cli.flags;
 

@@ -3,6 +3,7 @@ package org.kvorum.cli.reply;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import org.kvorum.cli.flags.Span;
 import org.kvorum.proto.authpb.Permission;
 import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
 
@@ -11,17 +12,9 @@ import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
  *
  * @param role its name
  * @param response the message
- * @param prefixEnd returns the end of the range for a prefix
  */
-public record RoleReply(String role, AuthRoleGetResponse response, PrefixEnd prefixEnd) implements Reply {
-    private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
+public record RoleReply(String role, AuthRoleGetResponse response) implements Reply {
     private static final String ALL = "\t[, <open ended>";
-
-    /** Computes the end of the range of all keys with a prefix. */
-    @FunctionalInterface
-    public interface PrefixEnd {
-        ByteString of(ByteString prefix);
-    }
 
     @Override
     public void simple(Simple simple) {
@@ -52,12 +45,12 @@ public record RoleReply(String role, AuthRoleGetResponse response, PrefixEnd pre
             return;
         }
         simple.output().text("\t[").bytes(key).text(", ");
-        if (end.equals(OPEN)) {
+        if (end.equals(Span.ZERO)) {
             simple.output().text("<open ended>");
         } else {
             simple.output().bytes(end).text(")");
         }
-        if (!key.isEmpty() && prefixEnd.of(key).equals(end)) {
+        if (!key.isEmpty() && Span.below(key).end().equals(end)) {
             simple.output().text(" (prefix ").bytes(key).text(")");
         }
         simple.line("");

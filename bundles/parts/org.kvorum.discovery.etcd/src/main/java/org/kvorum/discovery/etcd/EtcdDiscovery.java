@@ -32,7 +32,6 @@ public final class EtcdDiscovery implements Discovery {
 
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration pauseUnit) {
         try {
-            var settings = ServiceSettings.of(request.settings(), request.clock());
             var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
             if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
                 throw new DiscoveryException(
@@ -40,7 +39,10 @@ public final class EtcdDiscovery implements Discovery {
                                 + " in --initial-cluster instead of --discovery-endpoints");
             }
             long id = request.memberId(keys.token());
-            return new RegistrySearch(request, settings, keys, id, pauseUnit).begin();
+            var client = RegistryClient.of(request.settings());
+            var search = new RegistrySearch(request, client.services(), keys, id, pauseUnit).begin();
+            var unused = search.whenComplete((cluster, failure) -> client.close());
+            return search;
         } catch (DiscoveryException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.kvorum.api.client.Entry;
 import org.kvorum.api.discovery.DiscoveryException;
 
 /**
@@ -12,30 +13,13 @@ import org.kvorum.api.discovery.DiscoveryException;
  * founders of the cluster.
  *
  * @param size the number of founders
- * @param entries the registered members
+ * @param entries the registered members; a value has the name and the peer URLs, as in {@code --initial-cluster}
  * @param revision the revision at which the registry was read
  */
 record Registry(int size, List<Entry> entries, long revision) {
-    /**
-     * A registered member.
-     *
-     * @param key the key in the registry
-     * @param text its name and its peer URLs, in the form of {@code --initial-cluster}
-     * @param createRevision the revision at which the member registered itself
-     */
-    record Entry(String key, String text, long createRevision) {
-        boolean isWellFormed() {
-            return text.indexOf('=') > 0;
-        }
-
-        String name() {
-            return text.substring(0, text.indexOf('='));
-        }
-    }
-
     Registry {
         entries = entries.stream()
-                .filter(Entry::isWellFormed)
+                .filter(entry -> entry.text().indexOf('=') > 0)
                 .sorted(Comparator.comparingLong(Entry::createRevision))
                 .toList();
     }
@@ -59,7 +43,7 @@ record Registry(int size, List<Entry> entries, long revision) {
      * @throws DiscoveryException if the cluster is full without it
      */
     void requireSeat(String key) {
-        boolean seated = founders().stream().anyMatch(entry -> entry.key().equals(key));
+        boolean seated = founders().stream().anyMatch(entry -> entry.key().toStringUtf8().equals(key));
         if (!seated && entries.size() >= size) {
             throw new DiscoveryException("discovery: cluster is full: its " + size + " members are "
                     + founders().stream().map(Entry::text).collect(Collectors.joining(",")));
@@ -78,7 +62,7 @@ record Registry(int size, List<Entry> entries, long revision) {
     String initialCluster() {
         var byName = new HashMap<String, Entry>();
         for (var entry : founders()) {
-            var other = byName.put(entry.name(), entry);
+            var other = byName.put(entry.text().substring(0, entry.text().indexOf('=')), entry);
             if (other != null) {
                 throw new DiscoveryException("discovery: found duplicate name: " + other.text() + " and " + entry.text()
                         + "; give each member a --name of its own, and use a new token");

@@ -3,6 +3,7 @@ package org.kvorum.client.recipe;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,9 +12,12 @@ import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.client.WatchEvent;
+import org.kvorum.api.client.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
 
@@ -27,8 +31,13 @@ public final class Election {
 
     /** Creates the object for an election; makes no request. */
     public Election(Client client, String name) {
+        this(client, Bytes.utf8(name));
+    }
+
+    /** Creates the object for an election whose name need not be text. */
+    public Election(Client client, Bytes name) {
         this.client = client;
-        this.name = Bytes.utf8(name);
+        this.name = name;
     }
 
     /**
@@ -58,11 +67,24 @@ public final class Election {
      * more. Completes with a cache of the candidates; close it to stop.
      */
     public CompletableFuture<PrefixCache> observe(Consumer<Optional<Entry>> observer) {
+        return observe(observer, reason -> {});
+    }
+
+    /** As {@link #observe(Consumer)}; {@code ended} receives the reason if the election cannot be followed any more. */
+    public CompletableFuture<PrefixCache> observe(Consumer<Optional<Entry>> observer, Consumer<KvorumException> ended) {
         var reported = new AtomicReference<Optional<Entry>>(Optional.empty());
-        return PrefixCache.open(client, LockQueue.keys(name), candidates -> (revision, events) -> {
-            var leader = candidates.entries().stream().min(Comparator.comparingLong(Entry::createRevision));
-            if (!leader.equals(reported.getAndSet(leader))) {
-                observer.accept(leader);
+        return PrefixCache.open(client, LockQueue.keys(name), candidates -> new WatchListener() {
+            @Override
+            public void changed(long revision, List<WatchEvent> events) {
+                var leader = candidates.entries().stream().min(Comparator.comparingLong(Entry::createRevision));
+                if (!leader.equals(reported.getAndSet(leader))) {
+                    observer.accept(leader);
+                }
+            }
+
+            @Override
+            public void ended(KvorumException reason) {
+                ended.accept(reason);
             }
         });
     }

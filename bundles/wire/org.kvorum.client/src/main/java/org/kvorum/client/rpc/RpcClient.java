@@ -43,6 +43,16 @@ public final class RpcClient {
         return scheduler;
     }
 
+    /** Completes when there is a connection and the user is logged in. Calls do not need it: they wait for both. */
+    public CompletableFuture<?> connect() {
+        return channels.pick().thenCompose(channel -> tokens.token());
+    }
+
+    /** Returns why there is no connection now, for the user; empty if there is one. */
+    public String problem() {
+        return channels.problem();
+    }
+
     /**
      * Makes a unary call, or a call of a stream with one request and one response. Cancelling the future cancels the
      * call.

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.command;
+
+/** Runs a command. */
+@FunctionalInterface
+public interface Verb {
+    /** The exit code of a command that runs until it is interrupted: 128 + SIGINT, as in a shell. */
+    int INTERRUPTED_BY_SIGNAL = 130;
+
+    /**
+     * Runs the command on the thread of the caller.
+     *
+     * @return the exit code
+     * @throws org.kvorum.cli.CommandFailure if it fails
+     */
+    int run(Call call);
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.help;
+
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Command;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Verb;
+
+/** {@code help}: shows what {@code COMMAND --help} shows. */
+final class HelpVerb implements Verb {
+    static Command command() {
+        return Command.of(Manual.of("help", "[COMMAND]", "Explain a command").examples("""
+                        kvorumctl help get
+                        kvorumctl help lease grant
+                        """), new HelpVerb());
+    }
+
+    @Override
+    public int run(Call call) {
+        Route route = Route.of(call.arguments(), call.inherited());
+        var help = new Help(call.program(), call.inherited());
+        if (!route.rest().isEmpty()) {
+            throw help.unknown(route.path(), route.rest().get(0));
+        }
+        call.output().text(help.of(route.path())).flush();
+        return 0;
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.kv;
+
+import static org.kvorum.cli.flags.Flag.flag;
+
+import org.kvorum.api.member.Method;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Command;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Verb;
+import org.kvorum.cli.text.GoNumber;
+import org.kvorum.cli.text.GoQuote;
+import org.kvorum.cli.text.GoSyntaxException;
+import org.kvorum.proto.etcdserverpb.CompactionRequest;
+import org.kvorum.proto.etcdserverpb.CompactionResponse;
+
+/** {@code compaction}. */
+public final class CompactionVerb implements Verb {
+    /** Returns the command. */
+    public static Command command() {
+        return Command.of(
+                Manual.of("compaction", "REVISION", "Forget the history before a revision")
+                        .details("""
+                                The current values stay; reads and watches at an older revision fail from then on.
+                                Disk space is free for new data afterwards, and 'defrag' makes the files smaller.
+                                """)
+                        .examples("""
+                                kvorumctl compaction 4
+                                kvorumctl compaction 5 --physical
+                                """),
+                new CompactionVerb(),
+                flag("physical", "wait until the old values are deleted from the storage"));
+    }
+
+    @Override
+    public int run(Call call) {
+        long revision = revision(call.only("REVISION"));
+        call.client()
+                .ask(
+                        Method.COMPACT, CompactionResponse.parser(),
+                        CompactionRequest.newBuilder()
+                                .setRevision(revision)
+                                .setPhysical(call.values().is("physical"))
+                                .build());
+        call.output().line("compacted revision " + revision).flush();
+        return 0;
+    }
+
+    private static long revision(String text) {
+        try {
+            return GoNumber.parseInt(text, 10);
+        } catch (GoSyntaxException wrong) {
+            throw new CommandFailure(CommandFailure.ERROR, "REVISION is a whole number, not " + GoQuote.quote(text));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.help;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.kvorum.cli.command.Command;
+import org.kvorum.cli.flags.GlobalFlags;
+import org.kvorum.cli.verb.concurrency.LockVerb;
+import org.kvorum.cli.verb.kv.CompactionVerb;
+import org.kvorum.cli.verb.kv.PutVerb;
+import org.kvorum.cli.verb.lease.LeaseVerb;
+
+final class HelpTest {
+    private static final int COLUMNS = 110;
+
+    private final Help help = new Help("kvorumctl", GlobalFlags.ofProgram());
+    private final Help ofShell = new Help("", GlobalFlags.ofShell());
+
+    @Test
+    void commandHasSummaryUsageExamplesAndFlags() {
+        assertThat(help.of(List.of(CompactionVerb.command()))).isEqualTo("""
+                Forget the history before a revision.
+
+                Usage:
+                  kvorumctl compaction [FLAGS] REVISION
+
+                The current values stay; reads and watches at an older revision fail from then on.
+                Disk space is free for new data afterwards, and 'defrag' makes the files smaller.
+
+                Examples:
+                  kvorumctl compaction 4
+                  kvorumctl compaction 5 --physical
+
+                Flags:
+                      --physical  wait until the old values are deleted from the storage
+                  -h, --help      show this text
+
+                Run 'kvorumctl options' for the flags that every command takes, such as --endpoints and -w.
+                """);
+    }
+
+    @Test
+    void familyListsItsCommandsWithAnExampleOfEach() {
+        assertThat(help.of(List.of(LeaseVerb.command())))
+                .contains("Usage:\n  kvorumctl lease COMMAND\n")
+                .contains("\n  revoke      Delete a lease and its keys\n")
+                .contains("\n  kvorumctl lease grant 60\n")
+                .contains("Run 'kvorumctl lease COMMAND --help' for");
+    }
+
+    @Test
+    void shellShowsOnlyExamplesThatWorkThere() {
+        assertThat(ofShell.of(List.of(PutVerb.command())))
+                .contains("Usage:\n  put [FLAGS] KEY [VALUE]\n", "--command-timeout")
+                .doesNotContain("kvorumctl", "date |");
+        assertThat(ofShell.of(List.of(LockVerb.command())))
+                .contains("\n  lock nightly\n")
+                .doesNotContain("backup.sh");
+    }
+
+    @Test
+    void linesFitIntoATerminal() {
+        assertThat(everything().flatMap(path -> help.of(path).lines())).allMatch(line -> line.length() <= COLUMNS);
+    }
+
+    @Test
+    void noTextNamesAnotherProgram() {
+        assertThat(everything().map(help::of)).noneMatch(text -> text.contains("etcdctl "));
+    }
+
+    private static Stream<List<Command>> everything() {
+        return Stream.concat(
+                Stream.of(List.of()),
+                Catalogue.names().stream()
+                        .flatMap(name -> Catalogue.named(name).stream())
+                        .flatMap(command -> Stream.concat(
+                                Stream.of(List.of(command)),
+                                command.children().stream().map(child -> List.of(command, child)))));
+    }
+}
