@@ -81,7 +81,7 @@ public final class MemberStart implements StartedMember {
             searchLoop = loop;
         }
         var asked = discovery.discover(
-                new DiscoveryRequest(config, loop, parts.environment().clock(), this::idOf));
+                new DiscoveryRequest(config, loop, this::idOf));
         synchronized (lock) {
             search = asked;
         }

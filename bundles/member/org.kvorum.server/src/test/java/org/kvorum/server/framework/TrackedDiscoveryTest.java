@@ -3,8 +3,6 @@ package org.kvorum.server.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,6 @@ final class TrackedDiscoveryTest {
                 new DiscoveryRequest(
                         new MemberSettings(Map.of("discovery-mode", mode)),
                         loop,
-                        InstantSource.fixed(Instant.EPOCH),
                         (self, token) -> 1));
     }
 

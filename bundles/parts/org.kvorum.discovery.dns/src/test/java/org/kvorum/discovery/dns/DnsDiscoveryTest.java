@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -197,6 +195,6 @@ final class DnsDiscoveryTest {
         }
         return new DnsDiscovery()
                 .discover(new DiscoveryRequest(
-                        new MemberSettings(values), loop, InstantSource.fixed(Instant.EPOCH), (self, token) -> 0));
+                        new MemberSettings(values), loop, (self, token) -> 0));
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -220,7 +219,6 @@ final class EtcdDiscoveryTest {
         var request = new DiscoveryRequest(
                 new MemberSettings(values),
                 loop,
-                InstantSource.system(),
                 (self, token) ->
                         memberships.initial(self, token).members().get(0).id());
         return discovery.discover(request, PAUSE_UNIT);

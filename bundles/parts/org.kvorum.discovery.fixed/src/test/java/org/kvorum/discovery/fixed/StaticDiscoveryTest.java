@@ -4,8 +4,6 @@ package org.kvorum.discovery.fixed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +53,7 @@ final class StaticDiscoveryTest {
     private DiscoveredCluster discover(String list) {
         var config = new MemberSettings(Map.of("initial-cluster", list, "initial-cluster-token", "etcd-cluster"));
         return new StaticDiscovery()
-                .discover(new DiscoveryRequest(config, loop, InstantSource.fixed(Instant.EPOCH), (self, token) -> 0))
+                .discover(new DiscoveryRequest(config, loop, (self, token) -> 0))
                 .join();
     }
 }

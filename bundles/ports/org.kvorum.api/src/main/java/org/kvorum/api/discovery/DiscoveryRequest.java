@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.discovery;
 
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.ToLongBiFunction;
 import org.kvorum.api.env.EventLoop;
@@ -13,11 +12,10 @@ import org.kvorum.api.member.Setting;
  *
  * @param settings all settings of the member
  * @param loop for waiting and blocking work; the caller keeps it open until the search is over
- * @param clock for the validity of certificates
  * @param memberIds derives the id of a member from {@link #self} and the cluster's token
  */
 public record DiscoveryRequest(
-        MemberSettings settings, EventLoop loop, InstantSource clock, ToLongBiFunction<String, String> memberIds) {
+        MemberSettings settings, EventLoop loop, ToLongBiFunction<String, String> memberIds) {
     /** Returns the member's own name. */
     public String name() {
         return settings.get(Setting.NAME);

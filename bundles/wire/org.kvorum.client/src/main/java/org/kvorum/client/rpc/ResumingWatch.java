@@ -28,6 +28,9 @@ public final class ResumingWatch implements AutoCloseable {
 
     private static final long MESSAGE_OVERHEAD_BYTES = 64;
 
+    /** How often in a row a watch continues after the server has canceled it, for example with a new token. */
+    private static final int CANCELLATIONS_MAX = 3;
+
     /** The fields of a {@code WatchCreateRequest} that this class sets. */
     private static final int START_REVISION = 3, FRAGMENT = 8;
 
@@ -45,6 +48,7 @@ public final class ResumingWatch implements AutoCloseable {
     private long clusterId;
     private boolean created;
     private int failures;
+    private int cancellations;
 
     /** Receives what happens to a watch, one call at a time. */
     @ConsumerType
@@ -164,7 +168,9 @@ public final class ResumingWatch implements AutoCloseable {
         }
         clusterId = response.clusterId() == 0 ? clusterId : response.clusterId();
         if (response.canceled()) {
-            if (!retry(from, new RpcException(StatusCode.CANCELED, response.cancelReason()))) {
+            if (++cancellations > CANCELLATIONS_MAX
+                    || !retry(from, new RpcException(StatusCode.CANCELED, response.cancelReason()))) {
+                close();
                 listener.received(response);
             }
             return;
@@ -176,6 +182,7 @@ public final class ResumingWatch implements AutoCloseable {
             next = Math.max(next, response.revision() + 1);
         }
         failures = 0;
+        cancellations = 0;
         if (!response.created() || !created) {
             created = true;
             listener.received(response);
