@@ -18,10 +18,10 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.proto.v3lockpb.LockGrpc;
 import org.kvorum.proto.v3lockpb.LockRequest;
 import org.kvorum.rpc.fake.FakeMember;
 import org.osgi.framework.BundleContext;
@@ -80,7 +80,8 @@ final class ClientEndpointsTest {
     }
 
     private void lock() throws StatusRuntimeException {
-        var unused = LockGrpc.newBlockingStub(settings.channel()).lock(LockRequest.getDefaultInstance());
+        assertThat(LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance())).end.get())
+.isEqualTo(StatusCode.OK);
     }
 
     private BundleContext framework() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
+import org.kvorum.proto.etcdserverpb.*;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,33 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
-import org.kvorum.proto.etcdserverpb.AlarmRequest;
-import org.kvorum.proto.etcdserverpb.AuthGrpc;
-import org.kvorum.proto.etcdserverpb.AuthStatusRequest;
-import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
-import org.kvorum.proto.etcdserverpb.DefragmentRequest;
-import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
-import org.kvorum.proto.etcdserverpb.HashKVRequest;
-import org.kvorum.proto.etcdserverpb.LeaseGrantRequest;
-import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
-import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
-import org.kvorum.proto.etcdserverpb.LeaseLeasesRequest;
-import org.kvorum.proto.etcdserverpb.LeaseRevokeRequest;
-import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
-import org.kvorum.proto.etcdserverpb.MemberListRequest;
-import org.kvorum.proto.etcdserverpb.PutRequest;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proto.etcdserverpb.RangeResponse;
-import org.kvorum.proto.etcdserverpb.ResponseHeader;
-import org.kvorum.proto.etcdserverpb.SnapshotRequest;
-import org.kvorum.proto.etcdserverpb.SnapshotResponse;
-import org.kvorum.proto.etcdserverpb.StatusRequest;
-import org.kvorum.proto.etcdserverpb.TxnRequest;
-import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
-import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
-import org.kvorum.proto.etcdserverpb.WatchProgressRequest;
-import org.kvorum.proto.etcdserverpb.WatchRequest;
-import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.rpc.fake.FakeMember;
 
 final class GrpcEdgeTest {

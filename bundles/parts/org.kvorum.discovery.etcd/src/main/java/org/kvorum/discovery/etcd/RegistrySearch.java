@@ -10,8 +10,6 @@ import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
-import org.kvorum.api.client.WatchEvent;
-import org.kvorum.api.client.WatchListener;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;

@@ -16,8 +16,6 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
-import org.kvorum.api.client.WatchEvent;
-import org.kvorum.api.client.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
 

@@ -16,10 +16,10 @@ import org.kvorum.cli.command.Call;
 import org.kvorum.cli.command.CommandRun;
 import org.kvorum.cli.command.TestMember;
 import org.kvorum.cli.command.Verb;
+import org.kvorum.cli.command.WatchStream;
 import org.kvorum.cli.flags.Span;
 import org.kvorum.cli.text.Utf8;
 import org.kvorum.cli.verb.watch.WatchVerb;
-import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 
 /** Runs short checks against a member. The tests do not depend on the verdict, since the machine may be busy. */
@@ -103,7 +103,7 @@ class CheckTest {
                 .setRangeEnd(span.end())
                 .build();
         try (Call call = run().call(WatchVerb.command());
-                var stream = new ResumingWatch(call, request)) {
+                var stream = new WatchStream(call, request)) {
             assertThat(stream.next().orElseThrow().getEventsCount()).isPositive();
         }
     }

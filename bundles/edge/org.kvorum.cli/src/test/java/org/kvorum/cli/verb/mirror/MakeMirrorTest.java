@@ -2,8 +2,8 @@
 package org.kvorum.cli.verb.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.cli.verb.TestMember.deleting;
-import static org.kvorum.cli.verb.TestMember.putting;
+import static org.kvorum.cli.command.TestMember.deleting;
+import static org.kvorum.cli.command.TestMember.putting;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +20,10 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Call;
 import org.kvorum.cli.command.CommandRun;
 import org.kvorum.cli.command.TestMember;
+import org.kvorum.cli.command.WatchStream;
 import org.kvorum.cli.flags.Span;
 import org.kvorum.cli.text.Utf8;
 import org.kvorum.cli.verb.watch.WatchVerb;
-import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.proto.etcdserverpb.RequestOp;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.mvccpb.Event;
@@ -54,11 +54,11 @@ class MakeMirrorTest {
         private final CommandRun watching = new CommandRun(destination.endpoint());
         private final CompletableFuture<Integer> code;
         private final Call call = watching.call(WatchVerb.command());
-        private final ResumingWatch seen;
+        private final WatchStream seen;
 
         Mirroring(Duration betweenCounts, String seenBelow, String... words) {
             Span span = Span.below(Utf8.bytes(seenBelow));
-            seen = new ResumingWatch(
+            seen = new WatchStream(
                     call,
                     WatchCreateRequest.newBuilder()
                             .setKey(span.key())
