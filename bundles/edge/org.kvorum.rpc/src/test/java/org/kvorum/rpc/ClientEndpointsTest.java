@@ -4,7 +4,6 @@ package org.kvorum.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,10 +47,10 @@ final class ClientEndpointsTest {
 
         for (var gone : List.of(foreign, own, forAll)) {
             endpoints.unmount(gone);
-            assertThatThrownBy(this::lock).hasMessage("UNKNOWN: mutex: session is expired");
+            assertThat(lock()).isEqualTo("UNKNOWN: mutex: session is expired");
         }
         endpoints.unmount(forAllAgain);
-        assertThatThrownBy(this::lock).hasMessage("UNIMPLEMENTED: unknown service v3lockpb.Lock");
+        assertThat(lock()).isEqualTo("UNIMPLEMENTED: unknown service v3lockpb.Lock");
 
         endpoints.removedService(member, served);
         loops.close();
@@ -79,9 +78,8 @@ final class ClientEndpointsTest {
         loops.close();
     }
 
-    private void lock() throws StatusRuntimeException {
-        assertThat(LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance())).end.get())
-.isEqualTo(StatusCode.OK);
+    private String lock() {
+        return LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance())).end.join();
     }
 
     private BundleContext framework() {

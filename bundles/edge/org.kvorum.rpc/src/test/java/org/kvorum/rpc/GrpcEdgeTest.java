@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
-import org.kvorum.proto.etcdserverpb.*;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,8 +26,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
+import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
 
 final class GrpcEdgeTest {
@@ -252,7 +251,7 @@ final class GrpcEdgeTest {
         assertThat(answers).hasValue(many);
 
         var local = LocalCall.of(fixture.edge.localChannel(), Method.LEASE_KEEP_ALIVE, Collections.nCopies(many, LeaseKeepAliveRequest.newBuilder().setID(1).build()));
-        assertThat(local.end.get()).isEqualTo(StatusCode.OK);
+        assertThat(local.end.get()).isEqualTo("OK");
         assertThat(local.responses).hasValue(many);
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -16,7 +15,7 @@ import org.kvorum.bytes.Bytes;
 /** A call in the same process that sends all its requests at once. */
 final class LocalCall implements ResponseStream {
     final AtomicInteger responses = new AtomicInteger();
-    final CompletableFuture<StatusCode> end = new CompletableFuture<>();
+    final CompletableFuture<String> end = new CompletableFuture<>();
 
     static LocalCall of(RpcChannel channel, Method method, List<? extends MessageLite> requests) {
         var call = new LocalCall();
@@ -38,11 +37,11 @@ final class LocalCall implements ResponseStream {
 
     @Override
     public void complete() {
-        end.complete(StatusCode.OK);
+        end.complete("OK");
     }
 
     @Override
     public void fail(RpcException error) {
-        end.complete(error.code());
+        end.complete(error.code() + ": " + error.text());
     }
 }

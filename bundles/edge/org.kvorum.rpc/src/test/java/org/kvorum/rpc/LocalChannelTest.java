@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
 
 final class LocalChannelTest {
@@ -17,6 +16,6 @@ final class LocalChannelTest {
 
         local.close();
 
-        assertThat(LocalCall.of(local, Method.PUT, List.of()).end).isCompletedWithValue(StatusCode.UNAVAILABLE);
+        assertThat(LocalCall.of(local, Method.PUT, List.of()).end).isCompletedWithValue("UNAVAILABLE: etcdserver: server stopped");
     }
 }

@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.Method;
 import org.kvorum.http.EventLoops;
@@ -67,9 +66,9 @@ final class ServedMemberTest {
                 var member = new ServedMember(framework.context(), "n1", new FakeMember(), environment)) {
             member.serve(loops, status -> {});
             var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.get()).isEqualTo(StatusCode.OK);
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.join()).isEqualTo("OK");
             // The warning follows the response.
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.get()).isEqualTo(StatusCode.OK);
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.join()).isEqualTo("OK");
 
             assertThat(warnings).as("one line for each call").hasValueGreaterThan(0);
         }

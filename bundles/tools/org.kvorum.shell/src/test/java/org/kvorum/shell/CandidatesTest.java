@@ -17,7 +17,7 @@ import org.osgi.framework.BundleContext;
 
 final class CandidatesTest {
     private final Targets targets =
-            new Targets(nothing(BundleContext.class), new MemberDefinitions(nothing(BundleContext.class)));
+            new Targets(new MemberDefinitions(nothing(BundleContext.class)));
     private final Candidates candidates = new Candidates(Commands.ofShell(), targets);
 
     @Test

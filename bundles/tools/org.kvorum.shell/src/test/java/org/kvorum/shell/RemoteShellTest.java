@@ -133,7 +133,7 @@ final class RemoteShellTest {
                 new Sessions(
                         idle(BundleContext.class),
                         new CommandProcessorImpl(STREAMS),
-                        new Targets(idle(BundleContext.class), new MemberDefinitions(idle(BundleContext.class)))),
+                        new Targets(new MemberDefinitions(idle(BundleContext.class)))),
                 idle(Environment.class));
         var late = new Socket();
         try (var listener = new ServerSocket() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.discovery.etcd;
 
+import org.kvorum.api.client.WatchEvent;
+import org.kvorum.api.client.listener.WatchListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
