@@ -34,10 +34,12 @@ final class Rehearsal {
             LINES.forEach(words -> run(words, Map.of("ETCDCTL_ENDPOINTS", server.endpoint())));
         }
         Path pem = Files.createTempFile("kvorumctl", ".pem");
-        try (var server = RehearsalServer.secure(pem)) {
-            run(List.of("get", "key", "--endpoints=" + server.endpoint(), "--cacert=" + pem, "--cert=" + pem, "--key=" + pem), Map.of());
+        Path key = Files.createTempFile("kvorumctl", ".key");
+        try (var server = RehearsalServer.secure(pem, key)) {
+            run(List.of("get", "key", "--endpoints=" + server.endpoint(), "--cacert=" + pem, "--cert=" + pem, "--key=" + key), Map.of());
         } finally {
             Files.delete(pem);
+            Files.delete(key);
         }
     }
 

@@ -58,13 +58,14 @@ final class RehearsalServer implements AutoCloseable {
         return new RehearsalServer(new ServerSocket());
     }
 
-    /** Starts a server with TLS that asks for a certificate. Writes its new certificate and its key to a file. */
-    static RehearsalServer secure(Path pem) throws IOException, GeneralSecurityException {
+    /** Starts a server with TLS that asks for a certificate. Writes its new certificate and its key to the files. */
+    static RehearsalServer secure(Path certificateFile, Path keyFile) throws IOException, GeneralSecurityException {
         var generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         var pair = generator.generateKeyPair();
         var certificate = CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate(pair)));
-        Files.writeString(pem, pem("CERTIFICATE", certificate.getEncoded()) + pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
+        Files.writeString(certificateFile, pem("CERTIFICATE", certificate.getEncoded()));
+        Files.writeString(keyFile, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
         store.setKeyEntry("own", pair.getPrivate(), new char[0], new Certificate[] {certificate});

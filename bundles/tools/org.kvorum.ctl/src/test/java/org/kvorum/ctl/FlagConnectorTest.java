@@ -85,10 +85,11 @@ final class FlagConnectorTest {
 
     @Test
     void saysWhatIsWrongWithTls(@TempDir Path folder) throws Exception {
-        Path pem = folder.resolve("all.pem");
-        try (var server = RehearsalServer.secure(pem)) {
+        Path pem = folder.resolve("cert.pem");
+        Path key = folder.resolve("key.pem");
+        try (var server = RehearsalServer.secure(pem, key)) {
             String endpoint = server.endpoint();
-            String[] all = {"--cacert=" + pem, "--cert=" + pem, "--key=" + pem};
+            String[] all = {"--cacert=" + pem, "--cert=" + pem, "--key=" + key};
             assertThat(get(endpoint, all)).isEqualTo("0 ");
             assertThat(failure(endpoint)).endsWith("must begin with https:// (see --endpoints)");
             assertThat(failure("https://" + endpoint)).contains("unknown authority").endsWith("(see --cacert)");
