@@ -35,7 +35,6 @@
     <module>bundles</module>
     <module>bom</module>
     <module>distro</module>
-    <module>distro/client</module>
     <module>distro/image</module>
     <module>distro/karaf</module>
     <module>itests</module>
@@ -68,8 +67,6 @@
     <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
     <!-- the protoc plugin of later releases is missing -->
     <grpc.version>1.83.1</grpc.version>
-    <perfmark.version>0.27.0</perfmark.version>
-    <common.protos.version>2.64.1</common.protos.version>
     <protobuf.version>4.36.2</protobuf.version>
     <guava.version>33.6.0-jre</guava.version>
     <selenium.version>4.53.0</selenium.version>
@@ -131,9 +128,6 @@
     <pax.url.version>2.6.16</pax.url.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <!-- as jetcd wants them -->
-    <vertx.version>5.1.2</vertx.version>
-    <failsafe.version>3.3.2</failsafe.version>
     <commons.compress.version>1.28.0</commons.compress.version>
     <karaf.version>4.4.8</karaf.version>
     <!-- for the tests of the published POMs: it selects Netty 4.1 -->
@@ -209,16 +203,6 @@
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
         <version>${errorprone.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.api.grpc</groupId>
-        <artifactId>proto-google-common-protos</artifactId>
-        <version>${common.protos.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.perfmark</groupId>
-        <artifactId>perfmark-api</artifactId>
-        <version>${perfmark.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -544,41 +528,6 @@
         <version>${jetcd.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-api</artifactId>
-        <version>${jetcd.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-common</artifactId>
-        <version>${jetcd.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.etcd</groupId>
-        <artifactId>jetcd-grpc</artifactId>
-        <version>${jetcd.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-core</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-core-logging</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-grpc</artifactId>
-        <version>${vertx.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.failsafe</groupId>
-        <artifactId>failsafe</artifactId>
-        <version>${failsafe.version}</version>
-      </dependency>
-      <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons.compress.version}</version>
@@ -799,15 +748,6 @@
           <version>3.10.3</version>
           <configuration>
             <protocVersion>${protobuf.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
-                <groupId>io.grpc</groupId>
-                <artifactId>protoc-gen-grpc-java</artifactId>
-                <version>${grpc.version}</version>
-                <!-- keeps javax.annotation.Generated out -->
-                <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
           </configuration>
           <executions>
             <execution>

@@ -17,7 +17,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The libraries that a member shares with an application, and with clients such as jetcd. -->
+      <!-- The libraries that a member shares with an application. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -33,21 +33,9 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.grpc</groupId>
-        <artifactId>grpc-bom</artifactId>
-        <version>${grpc.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -168,22 +156,12 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
-        <artifactId>org.kvorum.grpc</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.health</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.http</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.kvorum</groupId>
-        <artifactId>org.kvorum.jetcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,9 +22,7 @@
     <module>base/org.kvorum.tls</module>
     <module>core/org.kvorum.raft</module>
     <module>core/org.kvorum.frames</module>
-    <module>wraps/org.kvorum.grpc</module>
     <module>wraps/org.kvorum.xodus</module>
-    <module>wraps/org.kvorum.jetcd</module>
     <module>core/org.kvorum.proto</module>
     <module>core/org.kvorum.command</module>
     <module>ports/org.kvorum.api</module>

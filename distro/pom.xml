@@ -233,11 +233,6 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http2</artifactId>
-      <scope>runtime</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -348,13 +343,13 @@
                 </jar>
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/proxy/picocli.jar"/>
-                <!-- the client: its own jars, and those of the member's jars that it needs for gRPC -->
+                <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
                 <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/ctl/picocli.jar"/>
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>
-                  <fileset dir="${kvorum.home}/bundle" includes="org.kvorum.grpc-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,netty-*,guava-*,failureaccess-*,gson-*" excludes="netty-*epoll*"/>
+                  <fileset dir="${kvorum.home}/bundle" includes="org.kvorum.api-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
                 </path>
                 <manifestclasspath property="ctl.classes" jarfile="${kvorum.home}/lib/kvorumctl.jar">
                   <classpath refid="ctl.classes"/>
@@ -363,7 +358,6 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.ctl.Main"/>
                     <attribute name="Class-Path" value="${ctl.classes}"/>
-                    <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
                 <copy todir="${kvorum.home}">

@@ -29,6 +29,7 @@
     <module>process</module>
     <module>published</module>
     <module>simulator</module>
+    <module>stubs</module>
     <module>support</module>
     <module>wire</module>
     <module>summary</module>

@@ -41,24 +41,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>kvorum-client</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.jetcd</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.proto</artifactId>
 
   <name>org.kvorum.proto</name>
-  <description>etcd's messages and services</description>
+  <description>etcd's messages</description>
 
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>
@@ -23,10 +23,6 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
     </dependency>
   </dependencies>
 

@@ -37,5 +37,11 @@
       <artifactId>org.kvorum.embed</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.stubs</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

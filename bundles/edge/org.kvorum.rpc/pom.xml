@@ -41,10 +41,6 @@
       <artifactId>org.kvorum.proto</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
     </dependency>
@@ -82,6 +78,12 @@
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.env.system</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.itests.stubs</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

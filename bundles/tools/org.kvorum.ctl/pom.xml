@@ -39,14 +39,6 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.sockets</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.text</artifactId>
     </dependency>
     <dependency>
@@ -58,21 +50,8 @@
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.config</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.embed</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -77,10 +77,10 @@
       <artifactId>org.kvorum.env.sim</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- a client that is not our own -->
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.grpc</artifactId>
+      <artifactId>org.kvorum.itests.stubs</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -66,9 +66,16 @@
     <feature version="${project.version}">kvorum</feature>
     <bundle>mvn:org.kvorum/org.kvorum.tracing/${project.version}</bundle>
   </feature>
-  <feature name="kvorum-client" version="${project.version}" description="jetcd, a client of etcd">
-    <feature version="${project.version}">kvorum-libraries</feature>
-    <bundle>mvn:org.kvorum/org.kvorum.jetcd/${project.version}</bundle>
+  <feature name="kvorum-client" version="${project.version}" description="A client of Kvorum and etcd, also without a member">
+    <feature>scr</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.bytes/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.client/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.command/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.frames/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.text/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.tls/${project.version}</bundle>
   </feature>
   <feature name="kvorum-boringssl" version="${project.version}" description="Faster TLS, only for Linux on x86-64">
     <!-- Elsewhere the fragment does not attach, and Karaf would refresh Netty at each later installation. -->
@@ -76,38 +83,24 @@
     <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
     <!-- end of BoringSSL -->
   </feature>
-  <!--
-    One list for the member and the client. Karaf refreshes a bundle, and restarts all that use it, when a later feature
-    brings a package that the bundle imports optionally, or a fragment for it: gRPC imports Netty's proxies, which only
-    jetcd needs, and epoll, which only a member needs. With one list, the first feature brings all of these.
-  -->
   <feature name="kvorum-libraries" version="${project.version}" description="The libraries of Kvorum" hidden="true">
     <feature prerequisite="true">wrap</feature>
     <feature>scr</feature>
     <!-- All except those that Karaf already has; the same command updates them. -->
-    <bundle dependency="true">mvn:dev.failsafe/failsafe/3.3.2</bundle>
-    <bundle dependency="true">mvn:com.google.guava/failureaccess/1.0.3</bundle>
     <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
-    <bundle dependency="true">mvn:com.google.guava/guava/33.6.0-jre</bundle>
     <bundle dependency="true">mvn:com.h2database/h2-mvstore/2.4.240</bundle>
     <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-dns/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-http/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-http2/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-codec-socks/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-common/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-handler/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-handler-proxy/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-resolver/4.2.22.Final</bundle>
-    <bundle dependency="true">mvn:io.netty/netty-resolver-dns/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport-classes-epoll/4.2.22.Final</bundle>
     <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-x86_64</bundle>
     <bundle dependency="true">mvn:io.netty/netty-transport-native-unix-common/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:com.nimbusds/nimbus-jose-jwt/10.10</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.grpc/${project.version}</bundle>
     <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/4.36.2</bundle>
     <bundle dependency="true">wrap:mvn:com.google.protobuf/protobuf-java-util/4.36.2$overwrite=merge&amp;Import-Package=com.google.protobuf;version=4.36.2,com.google.gson.*</bundle>
     <bundle dependency="true">mvn:org.snakeyaml/snakeyaml-engine/3.2</bundle>

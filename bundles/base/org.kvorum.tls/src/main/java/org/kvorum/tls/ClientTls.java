@@ -8,7 +8,6 @@ import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import javax.net.ssl.TrustManager;
 
 /** TLS for the connections that a client opens. After a file has changed, the next handshake uses the new content. */
 public final class ClientTls implements AutoCloseable {
@@ -32,35 +31,6 @@ public final class ClientTls implements AutoCloseable {
     }
 
     /**
-     * Reads the files once, and returns the context for a library that makes its own handlers, such as gRPC. Blocks.
-     *
-     * @throws IOException if a file is missing or not valid
-     */
-    public static SslContext contextOf(ClientTlsOptions options, InstantSource clock) throws IOException {
-        try {
-            return Loaded.forClient(options, FileContents.read(options.files().names()), clock)
-                    .context();
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /**
-     * Returns the check of servers for a client that makes its own context. Blocks.
-     *
-     * @param authorities the file with the trusted certificates; empty for those of the system
-     * @throws IOException if the file is missing or not valid
-     */
-    public static TrustManager trusting(String authorities, InstantSource clock) throws IOException {
-        var files = new TlsFiles("", "", authorities, "");
-        try {
-            return new Verification(files, FileContents.read(files.names()), CertificateCheck.NONE, clock);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /**
      * Returns a handler for a new connection. It must be in front of all handlers for decrypted data, and may be added
      * before the connection is open. It keeps what they write until the handshake begins, and then leaves Netty's
      * {@code SslHandler} in its place.
@@ -71,16 +41,8 @@ public final class ClientTls implements AutoCloseable {
         return new ClientStart(this, options.serverName().isEmpty() ? host : options.serverName(), port);
     }
 
-    /**
-     * Returns the context for libraries that make their own handlers, such as gRPC. Reads changed files, so event loops
-     * must not call this.
-     */
-    public SslContext context() {
-        return files.current().context();
-    }
-
     CompletableFuture<SslContext> next() {
-        return CompletableFuture.supplyAsync(this::context, workers);
+        return CompletableFuture.supplyAsync(() -> files.current().context(), workers);
     }
 
     ExecutorService workers() {

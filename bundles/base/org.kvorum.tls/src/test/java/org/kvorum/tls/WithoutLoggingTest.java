@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
-/** The class path of {@code kvorumctl} has no logging, and no native TLS. */
+/** TLS for a client needs neither logging nor Netty. */
 final class WithoutLoggingTest {
     /** Uses what a client needs. */
     public static final class Client implements Callable<Boolean> {
@@ -25,7 +25,8 @@ final class WithoutLoggingTest {
             var options = new ClientTlsOptions(
                     TlsFiles.NONE, "", false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of("h2"));
             var unused = Authorities.ofSystem(Map.of());
-            return ClientTls.contextOf(options, InstantSource.system()).isClient();
+            var unusedTls = new SocketTls(options, InstantSource.system());
+            return true;
         }
     }
 
@@ -33,7 +34,7 @@ final class WithoutLoggingTest {
     void aClientNeedsNeither() throws Exception {
         var urls = new ArrayList<URL>();
         for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (!entry.contains("slf4j") && !entry.contains("tcnative")) {
+            if (!entry.contains("slf4j") && !entry.contains("netty")) {
                 urls.add(Path.of(entry).toUri().toURL());
             }
         }

@@ -23,27 +23,10 @@ record Layers(Map<String, String> layers) {
      */
     static final String WRAPS = "wraps";
 
-    private static final Map<String, Set<String>> USERS_OF_WRAPS = Map.of(
-            "org.kvorum.grpc",
-            Set.of(
-                    "org.kvorum.rpc",
-                    "org.kvorum.metrics",
-                    "org.kvorum.lock",
-                    "org.kvorum.discovery.etcd",
-                    "org.kvorum.jetcd",
-                    "org.kvorum.cli",
-                    "org.kvorum.ctl",
-                    "org.kvorum.shell"),
-            "org.kvorum.xodus",
-            Set.of("org.kvorum.storage.xodus"),
-            "org.kvorum.jetcd",
-            Set.of());
+    private static final Map<String, Set<String>> USERS_OF_WRAPS = Map.of("org.kvorum.xodus", Set.of("org.kvorum.storage.xodus"));
 
     /** The package prefixes of each repackaged library. */
-    static final Map<String, String> WRAPPED = Map.of(
-            "io.grpc", "org.kvorum.grpc",
-            "com.google.rpc", "org.kvorum.grpc",
-            "jetbrains.exodus", "org.kvorum.xodus");
+    static final Map<String, String> WRAPPED = Map.of("jetbrains.exodus", "org.kvorum.xodus");
 
     record Use(String from, String to) {}
 

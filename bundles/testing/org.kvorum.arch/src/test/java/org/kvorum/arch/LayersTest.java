@@ -115,7 +115,7 @@ final class LayersTest {
     void aWrapIsUsedOnlyByItsUsersAndTheContractTestsByNoBundle() {
         assertThat(LAYERS.allowed(new Use("org.kvorum.storage.xodus", "org.kvorum.xodus")))
                 .isTrue();
-        assertThat(LAYERS.allowed(new Use("org.kvorum.server", "org.kvorum.grpc")))
+        assertThat(LAYERS.allowed(new Use("org.kvorum.server", "org.kvorum.xodus")))
                 .isFalse();
         assertThat(LAYERS.allowed(new Use("org.kvorum.rpc", "org.kvorum.storage.contract")))
                 .isFalse();

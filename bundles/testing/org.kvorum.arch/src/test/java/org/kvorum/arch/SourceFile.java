@@ -27,7 +27,7 @@ record SourceFile(Path path, String code) {
     private static final Pattern IMPORT =
             Pattern.compile("^\\s*import\\s+(?:static\\s+)?([\\w.]+?)(?:\\.\\*)?\\s*;", Pattern.MULTILINE);
     private static final Pattern QUALIFIED = Pattern.compile(
-            "(?<![\\w.])(?:org\\.kvorum|io\\.grpc|com\\.google\\.rpc|jetbrains\\.exodus)(?:\\.\\w++)++");
+            "(?<![\\w.])(?:org\\.kvorum|jetbrains\\.exodus)(?:\\.\\w++)++");
 
     static SourceFile read(Path path) {
         try {

@@ -18,8 +18,8 @@ final class SourceFileTest {
 
     @Test
     void findsNamesWrittenInFull() {
-        assertThat(used("class A { org.kvorum.wal.FileWal wal; io.grpc.Server server; }"))
-                .containsExactly("io.grpc", "org.kvorum.wal");
+        assertThat(used("class A { org.kvorum.wal.FileWal wal; jetbrains.exodus.Env env; }"))
+                .containsExactly("jetbrains.exodus", "org.kvorum.wal");
     }
 
     @Test

@@ -24,6 +24,8 @@ public final class Main {
 
     /** Runs one command line and ends the process with its exit code. */
     public static void main(String[] words) throws IOException, GeneralSecurityException {
+        // The client logs with SLF4J, which has no provider here and would say so on standard error.
+        System.setProperty("slf4j.internal.verbosity", "ERROR");
         if (Boolean.getBoolean("kvorumctl.rehearsal")) {
             Rehearsal.run();
             return;

@@ -9,14 +9,8 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
-/** Receives warnings and errors that gRPC and the JDK log with {@code java.util.logging}. */
+/** Receives warnings and errors that libraries and the JDK log with {@code java.util.logging}. */
 final class JulHandler extends Handler {
-    /**
-     * This logger warns about every client that disconnects during an answer. Keep a reference: otherwise the logger,
-     * and its level, may be garbage-collected.
-     */
-    private static final Logger CONNECTIONS = Logger.getLogger("io.grpc.netty.NettyServerHandler");
-
     private final LineLog log;
     private final SimpleFormatter formatter = new SimpleFormatter();
 
@@ -30,7 +24,6 @@ final class JulHandler extends Handler {
         var root = Logger.getLogger("");
         root.setLevel(Level.WARNING);
         root.addHandler(this);
-        CONNECTIONS.setLevel(Level.SEVERE);
     }
 
     @Override

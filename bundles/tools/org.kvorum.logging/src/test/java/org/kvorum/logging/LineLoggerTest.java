@@ -154,7 +154,7 @@ class LineLoggerTest {
         var handler =
                 new JulHandler(new LineLog(LogLevel.INFO, LineFormat.JSON, List.of(LogOutput.of(bytes)), () -> NOON));
         var warning = new LogRecord(Level.WARNING, "slow {0}");
-        warning.setLoggerName("io.grpc.internal.Server");
+        warning.setLoggerName("com.example.internal.Server");
         warning.setParameters(new Object[] {"peer"});
         handler.publish(warning);
         handler.publish(new LogRecord(Level.INFO, "chatter"));

@@ -87,7 +87,7 @@ class PublishedPomsTest {
     @Test
     void withoutTheBomTheStartEndsWithTheSnippetThatIsMissing() throws IOException, InterruptedException {
         assertThat(run("no-bom"))
-                .contains("com.google.protobuf:protobuf-java is 3.", "io.netty:netty-codec-http2 is 4.")
+                .contains("com.google.protobuf:protobuf-java is 3.")
                 .containsIgnoringWhitespaces(bom.replaceAll("</?dependenc(ies|yManagement)>", ""));
     }
 

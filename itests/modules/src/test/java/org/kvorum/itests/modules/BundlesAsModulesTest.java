@@ -26,7 +26,7 @@ class BundlesAsModulesTest {
      * modules.
      */
     private static final Set<String> NO_MODULES = Set.of(
-            "org.kvorum.arch", "org.kvorum.configadmin", "org.kvorum.health", "org.kvorum.jetcd", "org.kvorum.shell");
+            "org.kvorum.arch", "org.kvorum.configadmin", "org.kvorum.health", "org.kvorum.shell");
 
     /** Bundles must offer these to frameworks and to ServiceLoader. */
     private static final Set<String> CHOSEN_BY_NAME =

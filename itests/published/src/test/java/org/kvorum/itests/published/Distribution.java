@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 /** The folder assembled by {@code distro}, and the archives made from it. */
 final class Distribution {
     static final Path TARGET = BuiltBundle.ROOT.resolve("distro/target");
-    static final Path CLIENT = BuiltBundle.ROOT.resolve("distro/client/target");
     static final Path HOME = TARGET.resolve("kvorum");
 
     private Distribution() {}
@@ -24,11 +23,6 @@ final class Distribution {
     /** Returns the bundles for operators. */
     static List<Path> platform() {
         return files(HOME.resolve("platform"), ".jar");
-    }
-
-    /** Returns the bundles that a client needs. */
-    static List<Path> clientBundles() {
-        return files(CLIENT.resolve("export/client"), ".jar");
     }
 
     /** Returns the only file with this suffix, from the last build. */

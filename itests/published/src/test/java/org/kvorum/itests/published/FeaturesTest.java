@@ -35,16 +35,14 @@ final class FeaturesTest {
     @Test
     void memberFeatureHasTheOwnBundlesOfTheDistribution() throws Exception {
         new Listing(FEATURES, "updates this list. -->\n", "    <!-- end of the member's bundles -->")
-                .isNow(elements(artifactsOf(Distribution.bundles(), Distribution.TARGET)
+                .isNow(elements(artifactsOf(Distribution.bundles())
                         .filter(artifact -> !artifact.isLibrary())));
     }
 
     @Test
-    void memberAndClientShareOneListOfLibraries() throws Exception {
+    void librariesAreThoseOfTheDistribution() throws Exception {
         new Listing(FEATURES, "the same command updates them. -->\n", "    <!-- end of the libraries -->")
-                .isNow(elements(Stream.concat(
-                                artifactsOf(Distribution.bundles(), Distribution.TARGET),
-                                artifactsOf(Distribution.clientBundles(), Distribution.CLIENT))
+                .isNow(elements(artifactsOf(Distribution.bundles())
                         .filter(artifact -> artifact.isLibrary() && !artifact.isBoringSsl())));
     }
 
@@ -52,16 +50,14 @@ final class FeaturesTest {
     void boringSslHasAFeatureOfItsOwn() throws Exception {
         new Listing(FEATURES, "at each later installation. -->\n", "    <!-- end of BoringSSL -->")
                 .isNow(elements(
-                        artifactsOf(Distribution.bundles(), Distribution.TARGET).filter(Artifact::isBoringSsl)));
+                        artifactsOf(Distribution.bundles()).filter(Artifact::isBoringSsl)));
     }
 
     @Test
-    void everyOwnBundleOfThePlatformAndOfTheClientIsInAFeature() throws Exception {
+    void everyOwnBundleOfThePlatformIsInAFeature() throws Exception {
         assertThat(FEATURES)
                 .content()
-                .contains(Stream.concat(
-                                artifactsOf(Distribution.platform(), Distribution.TARGET),
-                                artifactsOf(Distribution.clientBundles(), Distribution.CLIENT))
+                .contains(artifactsOf(Distribution.platform())
                         .filter(artifact -> !artifact.isLibrary())
                         .map(Artifact::element)
                         .toList());
@@ -69,17 +65,17 @@ final class FeaturesTest {
 
     @Test
     void everyExceptionIsStillNeeded() throws Exception {
-        var artifacts = artifacts(Distribution.TARGET);
+        var artifacts = artifacts();
         assertThat(Distribution.bundles().stream()
                         .map(jar -> artifacts.get(jar.getFileName().toString()))
                         .map(Artifact::artifactId))
                 .containsAll(LEFT_OUT.keySet());
     }
 
-    private static Stream<Artifact> artifactsOf(List<Path> jars, Path target) throws IOException {
-        var artifacts = artifacts(target);
+    private static Stream<Artifact> artifactsOf(List<Path> jars) throws IOException {
+        var artifacts = artifacts();
         var names = jars.stream().map(jar -> jar.getFileName().toString()).toList();
-        assertThat(artifacts).as("dependencies in %s", target).containsKeys(names.toArray(String[]::new));
+        assertThat(artifacts).as("dependencies of the distribution").containsKeys(names.toArray(String[]::new));
         return names.stream().map(artifacts::get).filter(artifact -> !LEFT_OUT.containsKey(artifact.artifactId()));
     }
 
@@ -102,7 +98,7 @@ final class FeaturesTest {
         }
 
         boolean isLibrary() {
-            return !groupId.equals("org.kvorum") || artifactId.equals("org.kvorum.grpc");
+            return !groupId.equals("org.kvorum");
         }
 
         /**
@@ -128,11 +124,11 @@ final class FeaturesTest {
         }
     }
 
-    /** Reads the dependencies that a module has listed, by the name of the jar. */
-    private static Map<String, Artifact> artifacts(Path target) throws IOException {
+    /** Reads the dependencies that the distribution has listed, by the name of the jar. */
+    private static Map<String, Artifact> artifacts() throws IOException {
         var line = Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime)\\b");
         var found = new TreeMap<String, Artifact>();
-        for (var text : Files.readAllLines(target.resolve("artifacts.txt"))) {
+        for (var text : Files.readAllLines(Distribution.TARGET.resolve("artifacts.txt"))) {
             var match = line.matcher(text);
             if (match.find()) {
                 var classifier = match.group(3) == null ? "" : match.group(3);

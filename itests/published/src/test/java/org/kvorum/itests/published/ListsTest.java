@@ -17,9 +17,7 @@ final class ListsTest {
     private static final Set<String> LIBRARIES = Set.of(
             "io.netty:netty-bom",
             "com.google.protobuf:protobuf-bom",
-            "io.grpc:grpc-bom",
             "com.google.code.gson:gson",
-            "com.google.guava:guava",
             "org.slf4j:slf4j-api",
             "org.bouncycastle:bcprov-jdk18on",
             "org.bouncycastle:bcutil-jdk18on",
