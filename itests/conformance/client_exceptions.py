@@ -36,7 +36,8 @@ EXCEPTIONS = [
     Unasked("panic", "etcdctl panics", r'^\$ txn <<< (lease|mod\("a"\) ~)'),
     Replaced("stack", "a Go stack trace", r',"stacktrace":"[^"]*"', ""),
     Replaced("logger", "a different name with the same meaning", r'"logger":"client"(?=.*retrying)', '"logger":"etcd-client"'),
-    Replaced("peer", "not available in grpc-java", r'"peer":"[^"]*",', ""),
+    Replaced("peer", "kvorumctl's client does not report it", r'"peer":"[^"]*",', ""),
+    Replaced("no-connection", "kvorumctl adds the reason", r"(?<=context deadline exceeded): \S+: dial tcp \S+ connect: connection refused( \(see --endpoints\))?", ""),
     Sorted("attached-keys", "a lease's keys are a set", words=r"(?<=attached keys\(\[)[^]]+"),
     Dropped("interrupted", "a warning at the end of the client, printed only if there is time", r'"level":"warn".* = context canceled"'),
 ]

@@ -2,6 +2,7 @@
 package org.kvorum.itests.karaf;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -59,7 +60,7 @@ public class FeaturesIT {
         run(steps.get(1));
         await(() -> post("2379", "/v3/maintenance/status"), "\"raftTerm\":");
         await(() -> get("2379", "/console/"), "<title>");
-        assertTrue(shell("bundle:list -s").lines().anyMatch(line -> line.matches(".*Active.*org.kvorum.jetcd")));
+        assertTrue(shell("bundle:list -s").lines().anyMatch(line -> line.matches(".*Active.*org.kvorum.client")));
 
         await(() -> run(steps.get(2)), "OK\ngreeting\nhello\n");
 
@@ -72,23 +73,27 @@ public class FeaturesIT {
         Files.delete(file);
         await(() -> get("22379", "/health"), "refused");
         shell("feature:uninstall kvorum-client kvorum-console kvorum-tracing");
-        stopped.removeIf(name -> name.matches("org.kvorum.(jetcd|console|tracing)|dev.failsafe|io.netty.*dns"));
+        stopped.removeIf(name -> name.matches("org.kvorum.(console|tracing)"));
         assertEquals(List.of(), stopped);
         await(() -> shell("kvorum:get greeting"), "hello");
     }
 
     @Test
-    public void aClientRunsWhileAMemberIsInstalled() throws Exception {
+    public void aClientNeedsNoNettyAndAMemberCanFollow() throws Exception {
         var first = Page.blocks("karaf").get(0).lines().toList();
         shell(first.get(0));
+        shell("feature:install kvorum-client");
+        assertFalse(shell("bundle:list -s -t 0").contains("io.netty"));
+        Files.writeString(
+                Path.of(System.getProperty("karaf.etc"), "org.kvorum.client-a.cfg"),
+                "name=a\nendpoints=localhost:" + System.getProperty("port.2379") + "\n");
+        await(() -> shell("service:list org.kvorum.api.client.KeyValue"), "kvorum.client = a");
         if ((System.getProperty("os.name") + " " + System.getProperty("os.arch")).equals("Linux amd64")) {
             shell("feature:install kvorum-boringssl");
         }
-        shell("feature:install kvorum-client");
-        watchForStops();
         shell(first.get(1));
         await(() -> get("2379", "/health"), "\"health\":\"true\"");
-        assertEquals(List.of(), stopped);
+        await(() -> shell("service:list org.kvorum.api.client.KeyValue"), "kvorum.client = a");
     }
 
     private void watchForStops() {
