@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
-import java.util.concurrent.CompletionException;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.RequestException;
@@ -30,21 +30,17 @@ final class RpcFailures {
         return new RpcException(StatusCode.INTERNAL, "grpc: error unmarshalling request: " + cause.getMessage());
     }
 
-    static RpcException of(Throwable failure) {
-        if (failure instanceof CompletionException && failure.getCause() != null) {
-            return of(failure.getCause());
-        }
+    static RpcException of(Throwable wrapped) {
+        var failure = Futures.unwrap(wrapped);
         if (failure instanceof RpcException ready) {
             return ready;
         }
         if (failure instanceof KvorumException refused) {
+            // etcd has no limits, and clients should see that they may try again.
             return refused.code() == ErrorCode.LIMIT_REACHED ? Errors.status(refused) : unknown(refused.getMessage());
         }
         if (failure instanceof RequestException refused) {
-            // etcd has no limits, and clients should see that they may try again.
-            return refused.error() == ErrorCode.LIMIT_REACHED
-                    ? RpcException.of(refused)
-                    : unknown(refused.error().text());
+            return of(new KvorumException(refused.error().status(), String.valueOf(refused.getMessage())));
         }
         var error = RpcException.of(failure);
         if (error.code() == StatusCode.UNKNOWN) {

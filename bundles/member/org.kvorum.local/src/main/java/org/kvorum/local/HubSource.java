@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
-import java.util.HashSet;
 import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
@@ -17,7 +16,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.rpc.WatchSource;
-import org.kvorum.command.KeyRange;
 
 /** The streams of a member's watch hub, for watches in the same process. Each stream has one watcher. */
 public final class HubSource implements WatchSource {
@@ -44,7 +42,7 @@ public final class HubSource implements WatchSource {
                 if (create == null) {
                     stream.requestProgress();
                 } else {
-                    stream.create(decode(create));
+                    stream.create(WatchCreate.decode(create, caller.get()));
                 }
             }
 
@@ -72,27 +70,6 @@ public final class HubSource implements WatchSource {
             hub.whenOpen(reopen);
         }
         return reason.code() == StatusCode.UNAVAILABLE;
-    }
-
-    private WatchCreate decode(Bytes create) {
-        var filters = new HashSet<Long>();
-        for (var in = new WireReader(create); in.next(); ) {
-            if (in.field() == 5) {
-                in.varints(filters::add);
-            } else {
-                in.skip();
-            }
-        }
-        return new WatchCreate(
-                new KeyRange(WireReader.findBytes(1, create), WireReader.findBytes(2, create)),
-                WireReader.findNumber(3, create),
-                WireReader.findNumber(4, create) != 0,
-                filters.contains(0L),
-                filters.contains(1L),
-                WireReader.findNumber(6, create) != 0,
-                0,
-                false,
-                caller.get());
     }
 
     private record Sink(ResponseStream responses) implements WatchSink {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -165,6 +166,18 @@ abstract class NetworkContract extends ClientContract {
             relay.cut();
             relay.heal();
             assertThat(heard.next()).contains("another cluster");
+        }
+    }
+
+    @Test
+    void hasMoreWatchesThanAConnectionMayHaveStreams(@TempDir Path directory) throws Exception {
+        try (var narrow = new Server(isEtcd(), directory, "http://127.0.0.1:PORT", "max-concurrent-streams", 4);
+                var far = patient(narrow.url()).connect()) {
+            for (int i = 0; i < 10; i++) {
+                far.watch().watch(WatchRequest.prefix(p), heard);
+            }
+            far.keyValue().put(p + "k", "v").join();
+            heard.expect(Collections.nCopies(10, "k=v").toArray(String[]::new));
         }
     }
 

@@ -2,14 +2,12 @@
 package org.kvorum.rpc.service;
 
 import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
-import org.kvorum.command.KeyRange;
 
 /**
  * A message of a client on a watch stream ({@code etcdserverpb.WatchRequest}). At most one of its parts is set.
@@ -20,9 +18,6 @@ import org.kvorum.command.KeyRange;
  */
 public record WatchRequest(
         @Nullable WatchCreate create, @Nullable Long cancel, boolean progress) {
-    private static final int NO_PUT = 0;
-    private static final int NO_DELETE = 1;
-
     /** Reads the message of this caller. */
     public static WatchRequest decode(Bytes message, Caller caller) {
         int variant = 0;
@@ -47,51 +42,12 @@ public record WatchRequest(
 
     private static WatchRequest of(int variant, Bytes body, Caller caller) {
         if (variant == 1) {
-            return new WatchRequest(decodeCreate(body, caller), null, false);
+            return new WatchRequest(WatchCreate.decode(body, caller), null, false);
         }
         if (variant == 2) {
             return new WatchRequest(null, WireReader.findNumber(1, body), false);
         }
         WireReader.check(body);
         return new WatchRequest(null, null, variant == 3);
-    }
-
-    private static WatchCreate decodeCreate(Bytes message, Caller caller) {
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        long startRevision = 0;
-        boolean progressNotify = false;
-        var filters = new boolean[2];
-        boolean prevKv = false;
-        long watchId = 0;
-        boolean fragment = false;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> key = in.bytes();
-                case BYTES + 2 -> rangeEnd = in.bytes();
-                case VARINT + 3 -> startRevision = in.varint();
-                case VARINT + 4 -> progressNotify = in.bool();
-                case VARINT + 5, BYTES + 5 ->
-                    in.varints(filter -> {
-                        filters[NO_PUT] |= (int) filter == NO_PUT;
-                        filters[NO_DELETE] |= (int) filter == NO_DELETE;
-                    });
-                case VARINT + 6 -> prevKv = in.bool();
-                case VARINT + 7 -> watchId = in.varint();
-                case VARINT + 8 -> fragment = in.bool();
-                default -> in.skip();
-            }
-        }
-        return new WatchCreate(
-                new KeyRange(key, rangeEnd),
-                startRevision,
-                progressNotify,
-                filters[NO_PUT],
-                filters[NO_DELETE],
-                prevKv,
-                watchId,
-                fragment,
-                caller);
     }
 }

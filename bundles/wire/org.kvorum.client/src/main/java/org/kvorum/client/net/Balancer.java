@@ -298,7 +298,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                     (socket, raw) -> new Connection(subchannel.endpoint, socket, raw, options, scheduler));
             connection = opened;
             connected(subchannel, opened);
-            problem = opened.run(() -> lost(subchannel, opened, "the server has asked for a new connection"));
+            opened.whenDraining(() -> lost(subchannel, opened, "the last connection takes no new calls"));
+            problem = opened.run();
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());
         } finally {

@@ -14,12 +14,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -49,6 +51,7 @@ final class Connection implements RpcChannel {
     private final DataInputStream input;
     private final OutputStream output;
     private final Streams streams = new Streams();
+    private final CompletableFuture<Void> draining = new CompletableFuture<>();
 
     /** These belong to the reading thread. */
     private final HeaderDecoder decoder = new HeaderDecoder(Streams.HEAD_BYTES_MAX);
@@ -102,11 +105,20 @@ final class Connection implements RpcChannel {
         Hpack.literal(head, "content-type", "application/grpc");
         Hpack.literal(head, "te", "trailers");
         metadata.forEach((name, value) -> Hpack.literal(head, name, value));
-        var stream = streams.new Stream(head, responses, options.responseBytesMax());
+        var stream = streams.new Stream(head, method.equals(Method.WATCH.path()), responses, options.responseBytesMax());
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }
+        if (streams.isCrowded() || !isUsable()) {
+            // The running calls stay here, and the next ones get another connection.
+            shutDown();
+        }
         return stream;
+    }
+
+    /** Runs the action, on any thread, when the connection is open but takes no new calls any more. */
+    void whenDraining(Runnable action) {
+        var unused = draining.thenRun(action);
     }
 
     /** Returns whether the connection takes new calls. */
@@ -116,7 +128,15 @@ final class Connection implements RpcChannel {
 
     /** Takes no new calls, and closes the connection when the running ones have ended. */
     void shutDown() {
-        streams.drain(Integer.MAX_VALUE).forEach(stream -> stream.responses.fail(notSent()));
+        drain(Integer.MAX_VALUE);
+    }
+
+    private void drain(int lastId) {
+        var refused = streams.drain(lastId);
+        if (abortReason == null) {
+            draining.complete(null);
+        }
+        refused.forEach(stream -> stream.responses.fail(notSent()));
     }
 
     /** Closes the connection. The reading thread then ends all calls with the error. */
@@ -127,25 +147,17 @@ final class Connection implements RpcChannel {
         Dialer.close(raw);
     }
 
-    /**
-     * Reads until the connection ends, and then ends all calls. Returns the reason.
-     *
-     * @param goingAway called when the connection takes no new calls any more
-     */
-    String run(Runnable goingAway) {
+    /** Reads until the connection ends, and then ends all calls. Returns the reason. */
+    String run() {
         var writer = new Thread(this::write, "kvorum-client-writer");
         writer.setDaemon(true);
         writer.start();
         ping();
         String reason = "a defect of the client";
         try {
-            for (boolean usable = true; ; ) {
+            while (true) {
                 readFrame();
                 handleFrame();
-                if (usable && !isUsable()) {
-                    usable = false;
-                    goingAway.run();
-                }
             }
         } catch (IOException | Http2Error e) {
             reason = e instanceof EOFException ? "the server has closed it" : String.valueOf(e.getMessage());
@@ -216,7 +228,7 @@ final class Connection implements RpcChannel {
             case Frames.RST_STREAM -> reset(number());
             case Frames.SETTINGS -> settings();
             case Frames.WINDOW_UPDATE -> streams.widen(id, number());
-            case Frames.GOAWAY -> streams.drain(number()).forEach(stream -> stream.responses.fail(notSent()));
+            case Frames.GOAWAY -> drain(number());
             case Frames.PING -> {
                 if ((flags & Frames.ACK) == 0) {
                     streams.control(Frames.PING, Frames.ACK, Arrays.copyOf(frame.array(), frame.remaining()));

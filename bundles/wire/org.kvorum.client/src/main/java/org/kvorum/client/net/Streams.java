@@ -44,6 +44,7 @@ final class Streams {
     private long window = Frames.DEFAULT_WINDOW_BYTES;
     private long initialWindow = Frames.DEFAULT_WINDOW_BYTES;
     private long streamsMax = Integer.MAX_VALUE;
+    private int watches;
     private boolean draining;
     private boolean closed;
 
@@ -61,6 +62,7 @@ final class Streams {
         final ResponseStream responses;
         final ResponseReader reader;
         private final FrameOutput head;
+        private final boolean isWatch;
         private final Deque<Bytes> unsent = new ArrayDeque<>(2);
         private int id;
         private long sendWindow;
@@ -69,7 +71,8 @@ final class Streams {
         private boolean endSent;
 
         /** Creates a stream with an encoded block of headers. */
-        Stream(FrameOutput head, ResponseStream responses, int responseBytesMax) {
+        Stream(FrameOutput head, boolean isWatch, ResponseStream responses, int responseBytesMax) {
+            this.isWatch = isWatch;
             this.head = head;
             this.responses = responses;
             this.reader = new ResponseReader(responses, responseBytesMax);
@@ -123,6 +126,11 @@ final class Streams {
         return !draining && !closed && nextId < Integer.MAX_VALUE - 2 * (queued.size() + 1);
     }
 
+    /** Returns whether watches, which may never end, take half of the streams that the server permits. */
+    synchronized boolean isCrowded() {
+        return watches > 0 && 2L * watches >= streamsMax;
+    }
+
     synchronized boolean isIdle() {
         return open.isEmpty() && queued.isEmpty();
     }
@@ -139,6 +147,7 @@ final class Streams {
             nextId += 2;
             stream.sendWindow = initialWindow;
             open.put(stream.id, stream);
+            watches += stream.isWatch ? 1 : 0;
             int length = stream.head.length();
             for (int at = 0; at < length; at += Frames.DEFAULT_FRAME_BYTES_MAX) {
                 int count = Math.min(length - at, Frames.DEFAULT_FRAME_BYTES_MAX);
@@ -191,6 +200,7 @@ final class Streams {
         if (!open.remove(stream.id, stream)) {
             return queued.remove(stream);
         }
+        watches -= stream.isWatch ? 1 : 0;
         if (early || !stream.endSent) {
             Frames.reset(out, stream.id, Http2Error.CANCEL);
         }
