@@ -23,7 +23,6 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
  * class is in the package of the gateway because that is not public.
  */
 public final class JsonTarget implements FuzzTarget {
-    private final JsonMessages messages = new JsonMessages();
     private final List<Descriptor> types = Stream.of(
                     RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
             .flatMap(file -> file.getServices().stream())
@@ -54,9 +53,9 @@ public final class JsonTarget implements FuzzTarget {
         } catch (InvalidProtocolBufferException e) {
             return false;
         }
-        var printed = messages.decode(type, message);
+        var printed = JsonMessages.decode(type, message);
         try {
-            var again = messages.decode(type, JsonRequest.encode(type, Bytes.utf8(printed)));
+            var again = JsonMessages.decode(type, JsonRequest.encode(type, Bytes.utf8(printed)));
             if (!again.equals(printed)) {
                 throw new AssertionError(printed + " has become " + again);
             }

@@ -1,32 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.gateway;
 
-import com.google.protobuf.Descriptors.MethodDescriptor;
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.function.Consumer;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.LongAnswers;
-import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
+import org.kvorum.text.JsonString;
 
 /** The JSON gateway. Each path is a method, and calls the same handler as over gRPC. */
 public final class Gateway {
+    final Interceptor interceptor;
+    final LongAnswers longAnswers;
+    final int requestBytesMax;
     private final Mounts mounts;
-    private final Interceptor interceptor;
-    private final LongAnswers longAnswers;
-    private final int requestBytesMax;
 
     /** A larger limit, because a request is longer as JSON. */
     private final int bodyBytesMax;
 
     private final GatewayRoutes routes = new GatewayRoutes();
-    private final JsonMessages messages = new JsonMessages();
 
     /** Creates the gateway for messages of at most {@code requestBytesMax}. */
     public Gateway(Mounts mounts, Interceptor interceptor, LongAnswers longAnswers, int requestBytesMax) {
@@ -56,20 +52,17 @@ public final class Gateway {
         if (mounted == null) {
             return refuse(exchange, new RpcException(StatusCode.UNIMPLEMENTED, "unknown service " + service));
         }
-        GatewayContext context;
+        GatewayCall call;
         try {
-            context = new GatewayContext(exchange, mounted, interceptor);
+            call = mounted.method() instanceof RpcMethod.Unary unary
+                    ? new GatewayUnary(exchange, mounted, unary, descriptor, this)
+                    : new GatewayStream(exchange, mounted, descriptor, this);
         } catch (RpcException e) {
             return refuse(exchange, e);
         }
-        context.start();
-        if (mounted.method() instanceof RpcMethod.Unary unary) {
-            return unary(exchange, context, mounted, unary, descriptor);
-        }
-        var stream = new GatewayStream(
-                exchange, context, mounted, descriptor, messages, interceptor, requestBytesMax, bodyBytesMax);
-        stream.open();
-        return stream;
+        call.start();
+        call.open();
+        return call;
     }
 
     static RpcException tooLarge(int bytes, int bytesMax) {
@@ -82,74 +75,16 @@ public final class Gateway {
         if (error.code() == StatusCode.UNAUTHENTICATED) {
             exchange.header("WWW-Authenticate", error.text());
         }
-        var status = JsonStatus.of(error.code(), error.text());
+        var status = status(error);
         exchange.answer(
                 error.code().httpStatus(),
                 "application/json",
                 Bytes.utf8(stream ? "{\"error\":" + status + "}\n" : status));
     }
 
-    private HttpBody unary(
-            HttpExchange exchange,
-            GatewayContext context,
-            MountedMethod mounted,
-            RpcMethod.Unary method,
-            MethodDescriptor descriptor) {
-        var reply = new GatewayReply(exchange, context, mounted, descriptor, messages, longAnswers);
-        Consumer<Bytes> whenComplete = json -> {
-            if (context.isCancelled()) {
-                // The timeout has passed before the body was complete, and the call was answered then.
-                return;
-            }
-            try {
-                var request = context.convert(descriptor, json, requestBytesMax);
-                mounted.metrics().received(request.length());
-                context.handle(method, request, reply);
-            } catch (InvalidProtocolBufferException e) {
-                reply.fail(new RpcException(
-                        StatusCode.INVALID_ARGUMENT,
-                        "the body is no " + descriptor.getInputType().getName() + " in JSON: " + e.getMessage()));
-            } catch (RuntimeException e) {
-                reply.fail(RpcException.of(e));
-            }
-        };
-        var body = HttpBody.whole(
-                bodyBytesMax,
-                whenComplete,
-                refusal -> reply.fail(new RpcException(StatusCode.RESOURCE_EXHAUSTED, refusal)));
-        context.startDeadline(reply::expire);
-        return new HttpBody() {
-            @Override
-            public void part(Bytes bytes) {
-                body.part(bytes);
-            }
-
-            @Override
-            public void end() {
-                body.end();
-            }
-
-            @Override
-            public int bytes() {
-                return body.bytes();
-            }
-
-            @Override
-            public void refuse(RpcException reason) {
-                body.refuse(reason);
-            }
-
-            @Override
-            public void ready() {
-                reply.ready();
-            }
-
-            @Override
-            public void disconnected() {
-                context.abandon();
-                context.cancel();
-            }
-        };
+    /** Returns the JSON of a {@code google.rpc.Status} without details. */
+    static String status(RpcException error) {
+        return "{\"code\":" + error.code().number() + ",\"message\":" + JsonString.quote(error.text()) + "}";
     }
 
     private static HttpBody refuse(HttpExchange exchange, RpcException error) {

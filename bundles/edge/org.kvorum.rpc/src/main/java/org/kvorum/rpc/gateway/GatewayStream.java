@@ -13,26 +13,16 @@ import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.grpc.CallContext;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
-import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.Defects;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
-final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Stream {
+final class GatewayStream extends GatewayCall implements ResponseStream, Interceptor.Stream {
     /** The objects of a request that waits. */
     private static final int EARLY_OVERHEAD_BYTES = 48;
 
-    private final HttpExchange exchange;
-    private final GatewayContext context;
-    private final MountedMethod mounted;
-    private final MethodDescriptor descriptor;
-    private final JsonMessages messages;
-    private final Interceptor interceptor;
-    private final int requestBytesMax;
-    private final int jsonBytesMax;
     private final JsonObjects objects = new JsonObjects();
     private final Object sending = new Object();
     private volatile @Nullable RequestStream requests;
@@ -47,28 +37,14 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
     private boolean halfClosed;
     private boolean requested;
 
-    GatewayStream(
-            HttpExchange exchange,
-            GatewayContext context,
-            MountedMethod mounted,
-            MethodDescriptor descriptor,
-            JsonMessages messages,
-            Interceptor interceptor,
-            int requestBytesMax,
-            int jsonBytesMax) {
-        this.exchange = exchange;
-        this.context = context;
-        this.mounted = mounted;
-        this.descriptor = descriptor;
-        this.messages = messages;
-        this.interceptor = interceptor;
-        this.requestBytesMax = requestBytesMax;
-        this.jsonBytesMax = jsonBytesMax;
+    GatewayStream(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway) {
+        super(exchange, mounted, descriptor, gateway);
     }
 
+    @Override
     void open() {
-        context.startDeadline(() -> abort(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded")));
-        var delay = interceptor.delay(mounted, context);
+        startDeadline(this::abort);
+        var delay = gateway.interceptor.delay(mounted, this);
         if (delay == null) {
             openNow();
         } else {
@@ -95,10 +71,10 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
             return;
         }
         try {
-            interceptor.streamOpened(mounted, context, this);
-            var opened = mounted.streamHandler().open(context, this);
+            gateway.interceptor.streamOpened(mounted, this, this);
+            var opened = mounted.streamHandler().open(this, this);
             requests = opened;
-            if (context.isCancelled()) {
+            if (isCancelled()) {
                 // The stream was ended from outside while it was being opened.
                 opened.cancelled();
             }
@@ -121,8 +97,8 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
             }
         }
         int waiting = objects.pendingBytes() + earlyBytes;
-        if (waiting > jsonBytesMax) {
-            abort(Gateway.tooLarge(waiting, jsonBytesMax));
+        if (waiting > gateway.bodyBytesMax()) {
+            abort(Gateway.tooLarge(waiting, gateway.bodyBytesMax()));
         }
     }
 
@@ -192,8 +168,8 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
                 exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
                 exchange.begin(200, "application/json");
             }
-            exchange.part(Bytes.utf8("{\"result\":" + messages.decode(descriptor.getOutputType(), response) + "}\n"));
-            context.counted().responded(response.length());
+            exchange.part(Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n"));
+            counted().responded(response.length());
             mounted.metrics().sent(response.length());
         }
     }
@@ -217,7 +193,7 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
 
     @Override
     public void fail(RpcException error) {
-        CallContext.logDefect(error);
+        logDefect(error);
         synchronized (sending) {
             if (closed) {
                 return;
@@ -225,7 +201,7 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
             closed = true;
             mounted.metrics().handled(error.code());
             if (begun) {
-                exchange.part(Bytes.utf8("{\"error\":" + JsonStatus.of(error.code(), error.text()) + "}\n"));
+                exchange.part(Bytes.utf8("{\"error\":" + Gateway.status(error) + "}\n"));
                 exchange.end();
             } else {
                 Gateway.answer(exchange, error, true);
@@ -246,8 +222,7 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
             return;
         }
         try {
-            var request = context.convert(descriptor, json, requestBytesMax);
-            mounted.metrics().received(request.length());
+            var request = convert(json);
             requested = true;
             open.next(request);
         } catch (InvalidProtocolBufferException e) {
@@ -277,10 +252,10 @@ final class GatewayStream implements HttpBody, ResponseStream, Interceptor.Strea
     }
 
     private void over() {
-        context.counted().end();
-        interceptor.streamClosed(this);
-        context.release();
-        if (context.cancel()) {
+        counted().end();
+        gateway.interceptor.streamClosed(this);
+        release();
+        if (cancel()) {
             var open = requests;
             if (open != null) {
                 open.cancelled();

@@ -14,14 +14,16 @@ import org.kvorum.bytes.Bytes;
  * Thread-safe.
  */
 final class JsonMessages {
-    private final JsonFormat.Printer printer =
+    private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
+    private JsonMessages() {}
+
     /** Returns the JSON of an encoded message. */
-    String decode(Descriptor type, Bytes message) {
+    static String decode(Descriptor type, Bytes message) {
         try {
             var bytes = message.asByteBuffer();
-            return printer.print(DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes)));
+            return PRINTER.print(DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes)));
         } catch (IOException e) {
             throw new UncheckedIOException("a handler returned a malformed " + type.getFullName(), e);
         }

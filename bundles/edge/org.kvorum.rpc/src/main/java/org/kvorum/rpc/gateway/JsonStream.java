@@ -26,12 +26,10 @@ final class JsonStream {
     /** A multiple of three, so that Base64 needs no padding between two pieces. */
     private static final int BASE64_PIECE = 48 * 1024;
 
-    private final JsonMessages messages;
     private final CodedInputStream in;
     private final OutputStream out;
 
-    JsonStream(JsonMessages messages, CodedInputStream in, OutputStream out) {
-        this.messages = messages;
+    JsonStream(CodedInputStream in, OutputStream out) {
         this.in = in;
         this.out = out;
     }
@@ -78,7 +76,7 @@ final class JsonStream {
         if (field.getJavaType() == JavaType.BYTE_STRING) {
             base64(length);
         } else if (length <= LONG_BYTES) {
-            text(messages.decode(field.getMessageType(), Bytes.wrap(in.readRawBytes(length))));
+            text(JsonMessages.decode(field.getMessageType(), Bytes.wrap(in.readRawBytes(length))));
         } else {
             int limit = in.pushLimit(length);
             write(field.getMessageType());
@@ -99,7 +97,7 @@ final class JsonStream {
         var field = UnknownFieldSet.newBuilder();
         field.mergeFieldFrom(tag, in);
         ByteString encoded = field.build().toByteString();
-        var object = messages.decode(type, Bytes.wrap(encoded.toByteArray()));
+        var object = JsonMessages.decode(type, Bytes.wrap(encoded.toByteArray()));
         return object.substring(1, object.length() - 1);
     }
 

@@ -22,7 +22,6 @@ import org.kvorum.proto.mvccpb.KeyValue;
 
 /** The text that is written in pieces must equal the text of the library for the whole message. */
 final class JsonStreamTest {
-    private final JsonMessages messages = new JsonMessages();
     private final Random random = new Random(1);
 
     @Test
@@ -81,8 +80,8 @@ final class JsonStreamTest {
         var encoded = message.toByteArray();
         var out = new ByteArrayOutputStream();
 
-        new JsonStream(messages, CodedInputStream.newInstance(encoded), out).write(type);
+        new JsonStream(CodedInputStream.newInstance(encoded), out).write(type);
 
-        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(messages.decode(type, Bytes.wrap(encoded)));
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(JsonMessages.decode(type, Bytes.wrap(encoded)));
     }
 }

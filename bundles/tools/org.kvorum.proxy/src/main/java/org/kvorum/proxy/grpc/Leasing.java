@@ -9,10 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.Leases;
@@ -33,6 +30,7 @@ import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
+import org.kvorum.proxy.grpc.LeasedValues.Held;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,14 +44,6 @@ final class Leasing implements Calls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-    private static final int KEYS_MAX = 100_000;
-    /**
-     * After another proxy has written a key, this proxy does not keep it for this time. Otherwise, readers would delay
-     * every write.
-     */
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final int PAUSES_MAX = 1_000;
 
     private final Calls upstream;
     private final Leases leases;
@@ -65,37 +55,11 @@ final class Leasing implements Calls, AutoCloseable {
     private boolean monitored;
     private boolean closed;
 
-    /** The keys that were read through this proxy. */
-    private final TreeMap<ByteString, Held> keys = new TreeMap<>(KeySpan.ORDER);
-
-    /** The time until which a key must not be kept. */
-    private final Map<ByteString, Long> pauses = new HashMap<>();
-
-    /** The keys whose leasing key this proxy is deleting, with the number of requests. They must not be kept. */
-    private final Map<ByteString, Integer> releasing = new HashMap<>();
+    /** Guarded by this object, like all other state. */
+    private final LeasedValues values;
 
     /** Complete when the leasing key is deleted. */
     private final Map<ByteString, CompletableFuture<Void>> releases = new HashMap<>();
-
-    /** The state of a key in this proxy. Protected by the monitor of the outer object. */
-    private static final class Held {
-        /** The revision in which this proxy got the leasing key; 0 if it does not own it. */
-        private long owned;
-
-        private @Nullable Identity reader;
-        private Bytes answer = Bytes.EMPTY;
-
-        /** Running writes. The value is unknown while there are any. */
-        private int writers;
-        /** Changes whenever a value that was read before may be old. */
-        private long changes;
-
-        private void forget() {
-            reader = null;
-            answer = Bytes.EMPTY;
-            changes++;
-        }
-    }
 
     Leasing(Calls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, ByteString prefix) {
         this.upstream = upstream;
@@ -103,6 +67,7 @@ final class Leasing implements Calls, AutoCloseable {
         this.watches = watches;
         this.scheduler = scheduler;
         this.leasingKeys = new LeasingKeys(prefix);
+        this.values = new LeasedValues(scheduler);
         holdLease();
         monitor();
     }
@@ -118,7 +83,7 @@ final class Leasing implements Calls, AutoCloseable {
                 return;
             }
             synchronized (this) {
-                forgetAll();
+                values.dropAll();
                 lease = granted;
             }
             var unusedLoss = granted.lost().thenRun(() -> {
@@ -161,7 +126,7 @@ final class Leasing implements Calls, AutoCloseable {
     private void restartMonitor() {
         synchronized (this) {
             monitored = false;
-            forgetAll();
+            values.dropAll();
             if (monitor != null) {
                 monitor.close();
                 monitor = null;
@@ -191,16 +156,12 @@ final class Leasing implements Calls, AutoCloseable {
         return leasingKey.getValue().equals(LeasingKeys.REVOKE) && leasingKey.getLease() == leaseId();
     }
 
-    private synchronized void forgetAll() {
-        List.copyOf(keys.keySet()).forEach(this::drop);
-    }
-
     private void changed(Event event) {
         var leasingKey = event.getKv().getKey();
         if (event.getType() == Event.EventType.DELETE) {
             CompletableFuture<Void> released;
             synchronized (this) {
-                drop(leasingKeys.keyOf(leasingKey));
+                values.drop(leasingKeys.keyOf(leasingKey));
                 released = releases.remove(leasingKey);
             }
             if (released != null) {
@@ -211,32 +172,6 @@ final class Leasing implements Calls, AutoCloseable {
         }
     }
 
-    /** Forgets a key. Its running writes stay known, because they may still use a leasing key that exists. */
-    private synchronized void drop(ByteString key) {
-        var held = keys.get(key);
-        if (held != null) {
-            held.forget();
-            held.owned = 0;
-            if (held.writers == 0) {
-                keys.remove(key);
-            }
-        }
-    }
-
-    /** Does not keep a key for a while. */
-    private synchronized void pause(ByteString key) {
-        long now = scheduler.nanos();
-        if (pauses.size() >= PAUSES_MAX) {
-            pauses.values().removeIf(end -> end - now < 0);
-        }
-        pauses.put(key, now + PAUSE_NANOS);
-    }
-
-    private boolean isPaused(ByteString key) {
-        var end = pauses.get(key);
-        return releasing.containsKey(key) || (end != null && scheduler.nanos() - end < 0);
-    }
-
     private void release(KeyValue leasingKey) {
         release(leasingKeys.keyOf(leasingKey.getKey()), leasingKey.getCreateRevision());
     }
@@ -245,9 +180,7 @@ final class Leasing implements Calls, AutoCloseable {
     private void release(ByteString key, long revision) {
         long owner;
         synchronized (this) {
-            pause(key);
-            drop(key);
-            releasing.merge(key, 1, Integer::sum);
+            values.releasing(key);
             owner = leaseId();
         }
         delete(key, revision, owner);
@@ -261,7 +194,7 @@ final class Leasing implements Calls, AutoCloseable {
                         return;
                     }
                     synchronized (this) {
-                        releasing.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
+                        values.released(key);
                     }
                 });
     }
@@ -280,45 +213,22 @@ final class Leasing implements Calls, AutoCloseable {
 
     @Override
     public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
-        return switch (method.name()) {
-            case "Range" -> range(identity, request);
-            case "Put" -> {
-                var operation = RequestOp.newBuilder()
-                        .setRequestPut(Protobuf.decode(PutRequest.getDefaultInstance(), request))
-                        .build();
-                yield written(
-                        identity,
-                        operation,
-                        done -> Protobuf.encode(done.getResponses(0).getResponsePut().toBuilder()
-                                .setHeader(done.getHeader())
-                                .build()));
+        var operation = RequestOp.newBuilder();
+        switch (method.name()) {
+            case "Put" -> operation.setRequestPut(Protobuf.decode(PutRequest.getDefaultInstance(), request));
+            case "DeleteRange" -> operation.setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request));
+            case "Txn" -> operation.setRequestTxn(Protobuf.decode(TxnRequest.getDefaultInstance(), request));
+            default -> {
+                return method.equals(Method.RANGE) ? range(identity, request) : upstream.call(method, identity, request);
             }
-            case "DeleteRange" -> {
-                var operation = RequestOp.newBuilder()
-                        .setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request))
-                        .build();
-                yield written(
-                        identity,
-                        operation,
-                        done -> Protobuf.encode(done.getResponses(0).getResponseDeleteRange().toBuilder()
-                                .setHeader(done.getHeader())
-                                .build()));
-            }
-            case "Txn" -> {
-                var operation = RequestOp.newBuilder()
-                        .setRequestTxn(Protobuf.decode(TxnRequest.getDefaultInstance(), request))
-                        .build();
-                yield KeySpan.written(operation).isEmpty()
-                        ? upstream.call(method, identity, request)
-                        : written(
-                                identity,
-                                operation,
-                                done -> Protobuf.encode(done.getResponses(0).getResponseTxn().toBuilder()
-                                        .setHeader(done.getHeader())
-                                        .build()));
-            }
-            default -> upstream.call(method, identity, request);
-        };
+        }
+        var write = new Write(identity, operation.build());
+        if (write.spans.isEmpty()) {
+            return upstream.call(method, identity, request);
+        }
+        attempt(write);
+        var settled = write.result.whenComplete((response, failure) -> ended(write, failure));
+        return Calls.linked(write.result, settled.thenApply(Leasing::answer));
     }
 
     // ------------------------------------------------------------ reads
@@ -333,18 +243,14 @@ final class Leasing implements Calls, AutoCloseable {
         long owner;
         synchronized (this) {
             owner = leaseId();
-            if (!plain
-                    || owner == 0
-                    || !monitored
-                    || isPaused(key)
-                    || (keys.size() >= KEYS_MAX && !keys.containsKey(key))) {
-                return upstream.call(Method.RANGE, identity, encoded);
-            }
-            held = keys.computeIfAbsent(key, missing -> new Held());
-            if (identity.equals(held.reader)) {
+            held = plain && owner != 0 && monitored ? values.forReading(key) : null;
+            if (held != null && identity.equals(held.reader)) {
                 return CompletableFuture.completedFuture(held.answer);
             }
-            changes = held.changes;
+            changes = held == null ? 0 : held.changes;
+        }
+        if (held == null) {
+            return upstream.call(Method.RANGE, identity, encoded);
         }
         return upstream.call(Method.TXN, identity, Protobuf.encode(leasingKeys.acquire(request, owner)))
                 .thenApply(answer -> acquired(
@@ -378,15 +284,15 @@ final class Leasing implements Calls, AutoCloseable {
 
     // ------------------------------------------------------------ writes
 
-    private CompletableFuture<Bytes> written(
-            Identity identity, RequestOp operation, Function<TxnResponse, Bytes> answer) {
-        var write = new Write(identity, operation);
-        attempt(write);
-        return Calls.linked(
-                write.result,
-                write.result
-                        .whenComplete((response, failure) -> ended(write, failure))
-                        .thenApply(answer));
+    /** Returns the response of the only operation, as if it had been a request of its own. */
+    private static Bytes answer(TxnResponse done) {
+        var only = done.getResponses(0);
+        var header = done.getHeader();
+        return Protobuf.encode(switch (only.getResponseCase()) {
+            case RESPONSE_PUT -> only.getResponsePut().toBuilder().setHeader(header).build();
+            case RESPONSE_DELETE_RANGE -> only.getResponseDeleteRange().toBuilder().setHeader(header).build();
+            default -> only.getResponseTxn().toBuilder().setHeader(header).build();
+        });
     }
 
     /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */
@@ -426,17 +332,6 @@ final class Leasing implements Calls, AutoCloseable {
         }
     }
 
-    private List<Held> within(KeySpan span) {
-        if (span.isSingle()) {
-            var held = keys.get(span.key());
-            return held == null ? List.of() : List.of(held);
-        }
-        if (!span.isOpen() && KeySpan.ORDER.compare(span.key(), span.end()) >= 0) {
-            return List.of();
-        }
-        return List.copyOf((span.isOpen() ? keys.tailMap(span.key()) : keys.subMap(span.key(), span.end())).values());
-    }
-
     private void attempt(Write write) {
         var result = write.result;
         var request = TxnRequest.newBuilder().addSuccess(write.operation);
@@ -446,13 +341,13 @@ final class Leasing implements Calls, AutoCloseable {
             }
             for (var span : write.spans) {
                 // also the keys that were read since the last attempt
-                for (var held : within(span)) {
+                for (var held : values.within(span)) {
                     if (write.touched.add(held)) {
                         held.writers++;
                         held.forget();
                     }
                 }
-                long owned = owned(span);
+                long owned = values.owned(span);
                 if (owned != 0) {
                     write.owned.put(span.key(), owned);
                 }
@@ -483,16 +378,11 @@ final class Leasing implements Calls, AutoCloseable {
                 });
     }
 
-    private long owned(KeySpan span) {
-        var held = span.isSingle() ? keys.get(span.key()) : null;
-        return held == null ? 0 : held.owned;
-    }
-
     /** Requests that the owner of a leasing key deletes it. The future completes when that has happened. */
     private CompletableFuture<Void> revoke(KeyValue leasingKey) {
-        pause(leasingKeys.keyOf(leasingKey.getKey()));
         CompletableFuture<Void> released;
         synchronized (this) {
+            values.pause(leasingKeys.keyOf(leasingKey.getKey()));
             released = releases.computeIfAbsent(leasingKey.getKey(), key -> new CompletableFuture<>());
         }
         if (leasingKey.getLease() == leaseId()) {
@@ -504,13 +394,17 @@ final class Leasing implements Calls, AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        closed = true;
-        if (lease != null) {
-            lease.close();
+    public void close() {
+        HeldLease last;
+        synchronized (this) {
+            closed = true;
+            last = lease;
+            if (monitor != null) {
+                monitor.close();
+            }
         }
-        if (monitor != null) {
-            monitor.close();
+        if (last != null) {
+            last.close();
         }
     }
 }

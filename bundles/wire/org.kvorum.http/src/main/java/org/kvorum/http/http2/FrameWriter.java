@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.http2;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -263,6 +266,42 @@ final class FrameWriter {
         }
         keepalive.sent();
         connection.onAnswered(call);
+    }
+
+    /** Sends the settings and the window of the server. */
+    void greet(long streamsMax) {
+        boolean hasLimit = 0 < streamsMax && streamsMax < Integer.MAX_VALUE;
+        out.frame((hasLimit ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
+        Frames.setting(out, Frames.SETTING_WINDOW_BYTES, Http2Connection.STREAM_WINDOW_BYTES);
+        Frames.setting(out, Frames.SETTING_HEAD_BYTES_MAX, FrameReader.HEAD_BYTES_MAX);
+        if (hasLimit) {
+            Frames.setting(out, Frames.SETTING_STREAMS_MAX, (int) streamsMax);
+        }
+        Frames.windowUpdate(out, 0, FrameReader.CONNECTION_WINDOW_BYTES - Frames.DEFAULT_WINDOW_BYTES);
+        flush();
+    }
+
+    /** Sends everything, and then ends the output. */
+    void end() {
+        flush();
+        var unused = connection.context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endOutput());
+    }
+
+    /**
+     * Ends only the output, and lets the client close the connection when it has received everything. If it sends
+     * something to a closed socket, such as an update of a window, the system discards what is still on its way to the
+     * client.
+     */
+    private void endOutput() {
+        var channel = connection.channel();
+        var tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            var unused = tls.closeOutbound();
+        } else if (channel instanceof DuplexChannel socket) {
+            var unused = socket.shutdownOutput();
+        } else {
+            var unused = channel.close();
+        }
     }
 
     /** Sends a ping. */

@@ -2,12 +2,9 @@
 package org.kvorum.http.http2;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -180,16 +177,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
-        var greeting = writer.out;
-        boolean hasLimit = 0 < limits.concurrentStreamsMax() && limits.concurrentStreamsMax() < Integer.MAX_VALUE;
-        greeting.frame((hasLimit ? 3 : 2) * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
-        Frames.setting(greeting, Frames.SETTING_WINDOW_BYTES, STREAM_WINDOW_BYTES);
-        Frames.setting(greeting, Frames.SETTING_HEAD_BYTES_MAX, FrameReader.HEAD_BYTES_MAX);
-        if (hasLimit) {
-            Frames.setting(greeting, Frames.SETTING_STREAMS_MAX, (int) limits.concurrentStreamsMax());
-        }
-        Frames.windowUpdate(greeting, 0, FrameReader.CONNECTION_WINDOW_BYTES - Frames.DEFAULT_WINDOW_BYTES);
-        writer.flush();
+        writer.greet(limits.concurrentStreamsMax());
         keepalive.start();
     }
 
@@ -266,25 +254,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     void closeIfDone() {
         if (draining && streams.isEmpty() && !closing) {
             closing = true;
-            writer.flush();
-            var unused = context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> endOutput());
-        }
-    }
-
-    /**
-     * Ends only the output, and lets the client close the connection when it has received everything. If it sends
-     * something to a closed socket, such as an update of a window, the system discards what is still on its way to the
-     * client.
-     */
-    private void endOutput() {
-        var channel = context().channel();
-        var tls = channel.pipeline().get(SslHandler.class);
-        if (tls != null) {
-            var unused = tls.closeOutbound();
-        } else if (channel instanceof DuplexChannel socket) {
-            var unused = socket.shutdownOutput();
-        } else {
-            var unused = channel.close();
+            writer.end();
         }
     }
 

@@ -3,28 +3,26 @@ package org.kvorum.rpc.gateway;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.grpc.CallContext;
 import org.kvorum.http.grpc.LongAnswers;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.PacedOutput;
+import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
 /** Answers a unary call as JSON. */
-final class GatewayReply implements UnaryReply, LongAnswers.Sink {
-    private final HttpExchange exchange;
-    private final GatewayContext context;
-    private final MountedMethod mounted;
-    private final MethodDescriptor descriptor;
-    private final JsonMessages messages;
-    private final LongAnswers longAnswers;
+final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.Sink {
+    private final RpcMethod.Unary method;
+    private final HttpBody body;
 
     /** The way of a streamed answer; {@code null} if it is sent in one piece. */
     private volatile @Nullable PacedOutput paced;
@@ -32,35 +30,80 @@ final class GatewayReply implements UnaryReply, LongAnswers.Sink {
     /** A deadline may answer before the handler does. */
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    GatewayReply(
-            HttpExchange exchange,
-            GatewayContext context,
-            MountedMethod mounted,
-            MethodDescriptor descriptor,
-            JsonMessages messages,
-            LongAnswers longAnswers) {
-        this.exchange = exchange;
-        this.context = context;
-        this.mounted = mounted;
-        this.descriptor = descriptor;
-        this.messages = messages;
-        this.longAnswers = longAnswers;
+    GatewayUnary(HttpExchange exchange, MountedMethod mounted, RpcMethod.Unary method, MethodDescriptor descriptor, Gateway gateway) {
+        super(exchange, mounted, descriptor, gateway);
+        this.method = method;
+        this.body = HttpBody.whole(
+                gateway.bodyBytesMax(),
+                this::received,
+                refusal -> fail(new RpcException(StatusCode.RESOURCE_EXHAUSTED, refusal)));
+    }
+
+    @Override
+    void open() {
+        startDeadline(error -> {
+            // The member may still work on the request.
+            abandon();
+            answer(error);
+        });
+    }
+
+    @Override
+    public void part(Bytes bytes) {
+        body.part(bytes);
+    }
+
+    @Override
+    public void end() {
+        body.end();
+    }
+
+    @Override
+    public int bytes() {
+        return body.bytes();
+    }
+
+    @Override
+    public void refuse(RpcException reason) {
+        body.refuse(reason);
+    }
+
+    @Override
+    public void disconnected() {
+        abandon();
+        cancel();
+    }
+
+    private void received(Bytes json) {
+        if (isCancelled()) {
+            // The timeout has passed before the body was complete, and the call was answered then.
+            return;
+        }
+        try {
+            handle(method, convert(json), this);
+        } catch (InvalidProtocolBufferException e) {
+            fail(new RpcException(
+                    StatusCode.INVALID_ARGUMENT,
+                    "the body is no " + descriptor.getInputType().getName() + " in JSON: " + e.getMessage()));
+        } catch (RuntimeException e) {
+            fail(RpcException.of(e));
+        }
     }
 
     @Override
     public void send(Bytes response) {
         String json;
         try {
-            json = messages.decode(descriptor.getOutputType(), response);
+            json = JsonMessages.decode(descriptor.getOutputType(), response);
         } catch (RuntimeException | LinkageError e) {
             fail(RpcException.of(e));
             return;
         }
-        context.release();
-        context.counted().responded(response.length());
-        context.counted().end();
+        release();
+        counted().responded(response.length());
+        counted().end();
         if (answered.compareAndSet(false, true)) {
-            context.ended();
+            stopDeadline();
             mounted.metrics().sent(response.length());
             mounted.metrics().handled(StatusCode.OK);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
@@ -70,24 +113,19 @@ final class GatewayReply implements UnaryReply, LongAnswers.Sink {
 
     @Override
     public void send(LongMessage response) {
-        var charged = context.charge(response, this);
+        var charged = charge(response, this);
         if (charged != null) {
-            longAnswers.stream(charged, this);
+            gateway.longAnswers.stream(charged, this);
         }
     }
 
     @Override
     public String owner() {
-        return context.counted().owner();
+        return counted().owner();
     }
 
     @Override
-    public boolean isCancelled() {
-        return context.isCancelled();
-    }
-
-    /** Called when the connection can take more again. */
-    void ready() {
+    public void ready() {
         var waiting = paced;
         if (waiting != null) {
             waiting.wake();
@@ -99,7 +137,7 @@ final class GatewayReply implements UnaryReply, LongAnswers.Sink {
         try {
             write(response);
         } finally {
-            context.release();
+            release();
         }
     }
 
@@ -107,21 +145,21 @@ final class GatewayReply implements UnaryReply, LongAnswers.Sink {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
-        context.ended();
+        stopDeadline();
         exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
         exchange.begin(200, "application/json");
         try {
-            var body = longAnswers.output(exchange::part, exchange::isReady, context);
-            paced = body;
+            var out = gateway.longAnswers.output(exchange::part, exchange::isReady, this);
+            paced = out;
             var input = CodedInputStream.newInstance(new PartsInput(response.parts()));
-            new JsonStream(messages, input, body).write(descriptor.getOutputType());
-            body.flush();
+            new JsonStream(input, out).write(descriptor.getOutputType());
+            out.flush();
             exchange.end();
             mounted.metrics().sent((int) response.length());
             mounted.metrics().handled(StatusCode.OK);
         } catch (IOException | RuntimeException | LinkageError e) {
             var error = RpcException.of(e);
-            CallContext.logDefect(error);
+            logDefect(error);
             exchange.abort();
             mounted.metrics().handled(error.code());
         }
@@ -129,21 +167,15 @@ final class GatewayReply implements UnaryReply, LongAnswers.Sink {
 
     @Override
     public void fail(RpcException error) {
-        CallContext.logDefect(error);
-        context.release();
-        refuse(error);
+        logDefect(error);
+        release();
+        answer(error);
     }
 
-    /** Answers that the client's time is over. The member may still work on the request. */
-    void expire() {
-        context.abandon();
-        refuse(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded"));
-    }
-
-    private void refuse(RpcException error) {
-        context.counted().end();
+    private void answer(RpcException error) {
+        counted().end();
         if (answered.compareAndSet(false, true)) {
-            context.ended();
+            stopDeadline();
             mounted.metrics().sent(0);
             mounted.metrics().handled(error.code());
             Gateway.answer(exchange, error, false);

@@ -6,17 +6,18 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.grpc.CallContext;
-import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
+import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
-/** The context of an HTTP call: the headers are its metadata, and the end of the connection cancels it. */
-final class GatewayContext extends CallContext {
+/** The common part of unary calls and streams: the headers are its metadata, and the end of the connection cancels it. */
+abstract sealed class GatewayCall extends CallContext implements HttpBody permits GatewayUnary, GatewayStream {
     private static final int SHORT_BYTES = 4 * 1024;
     private static final String PREFIX = "grpcgateway-";
     private static final Set<String> STANDARD_HEADERS = Set.of(
@@ -45,9 +46,10 @@ final class GatewayContext extends CallContext {
             "via",
             "warning");
 
-    private final HttpExchange exchange;
-    private final MountedMethod mounted;
-    private final Interceptor interceptor;
+    final HttpExchange exchange;
+    final MountedMethod mounted;
+    final MethodDescriptor descriptor;
+    final Gateway gateway;
     private final @Nullable Duration timeout;
 
     /** The memory of the last request; event loop only. */
@@ -56,18 +58,19 @@ final class GatewayContext extends CallContext {
     /** Whether there is a request that a handler may keep; event loop only. */
     private boolean converted;
 
-    private @Nullable Runnable stopDeadline;
+    private @Nullable Runnable cancelTimer;
 
     /**
      * Reads the headers. A certificate does not identify users, because in etcd it would be that of the gateway itself.
      *
      * @throws RpcException if the timeout is invalid
      */
-    GatewayContext(HttpExchange exchange, MountedMethod mounted, Interceptor interceptor) {
-        super(mounted, interceptor, exchange.memory(), null, exchange::remoteAddress);
+    GatewayCall(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway) {
+        super(mounted, gateway.interceptor, exchange.memory(), null, exchange::remoteAddress);
         this.exchange = exchange;
         this.mounted = mounted;
-        this.interceptor = interceptor;
+        this.descriptor = descriptor;
+        this.gateway = gateway;
         var text = exchange.requestHeader("Grpc-Timeout");
         var given = text == null || text.isEmpty() ? Duration.ZERO : timeout(text);
         // As in etcd's gateway, zero means no limit.
@@ -79,14 +82,15 @@ final class GatewayContext extends CallContext {
      *
      * @throws RpcException if it is too large, or there is not enough memory
      */
-    Bytes convert(MethodDescriptor method, Bytes json, int bytesMax) throws InvalidProtocolBufferException {
+    Bytes convert(Bytes json) throws InvalidProtocolBufferException {
         count((long) JsonRequest.COPIES * json.length());
-        var request = JsonRequest.encode(method.getInputType(), json);
-        if (request.length() > bytesMax) {
-            throw Gateway.tooLarge(request.length(), bytesMax);
+        var request = JsonRequest.encode(descriptor.getInputType(), json);
+        if (request.length() > gateway.requestBytesMax) {
+            throw Gateway.tooLarge(request.length(), gateway.requestBytesMax);
         }
-        count(interceptor.decodedBytes(mounted, request));
+        count(gateway.interceptor.decodedBytes(mounted, request));
         converted = true;
+        mounted.metrics().received(request.length());
         return request;
     }
 
@@ -126,20 +130,23 @@ final class GatewayContext extends CallContext {
         return Optional.ofNullable(given);
     }
 
-    /** Runs the action and cancels the call when the client's timeout has passed. */
-    void startDeadline(Runnable expired) {
+    /** Begins the call, before its body arrives. */
+    abstract void open();
+
+    /** Passes the error to the action and cancels the call when the client's timeout has passed. */
+    void startDeadline(Consumer<RpcException> expired) {
         if (timeout != null) {
-            stopDeadline = exchange.later(timeout, () -> {
-                expired.run();
+            cancelTimer = exchange.later(timeout, () -> {
+                expired.accept(new RpcException(StatusCode.DEADLINE_EXCEEDED, "context deadline exceeded"));
                 cancel();
             });
-            onCancel(this::ended);
+            onCancel(this::stopDeadline);
         }
     }
 
     /** Stops the timeout, because the call was answered. */
-    void ended() {
-        var stop = stopDeadline;
+    void stopDeadline() {
+        var stop = cancelTimer;
         if (stop != null) {
             stop.run();
         }
