@@ -79,7 +79,9 @@ final class ClientEndpointsTest {
     }
 
     private String lock() {
-        return LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance())).end.join();
+        return LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance()))
+                .end
+                .join();
     }
 
     private BundleContext framework() {

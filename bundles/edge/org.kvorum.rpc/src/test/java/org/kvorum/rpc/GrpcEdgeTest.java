@@ -250,7 +250,11 @@ final class GrpcEdgeTest {
                 .isEqualTo(Status.Code.OK);
         assertThat(answers).hasValue(many);
 
-        var local = LocalCall.of(fixture.edge.localChannel(), Method.LEASE_KEEP_ALIVE, Collections.nCopies(many, LeaseKeepAliveRequest.newBuilder().setID(1).build()));
+        var local = LocalCall.of(
+                fixture.edge.localChannel(),
+                Method.LEASE_KEEP_ALIVE,
+                Collections.nCopies(
+                        many, LeaseKeepAliveRequest.newBuilder().setID(1).build()));
         assertThat(local.end.get()).isEqualTo("OK");
         assertThat(local.responses).hasValue(many);
     }

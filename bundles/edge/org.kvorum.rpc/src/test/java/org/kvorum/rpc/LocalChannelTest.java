@@ -10,12 +10,15 @@ import org.kvorum.api.member.Method;
 final class LocalChannelTest {
     @Test
     void refusesCallsAfterItIsClosed() {
-        var local = new LocalChannel(call -> {
-            throw new AssertionError("no call arrives");
-        }, Runnable::run);
+        var local = new LocalChannel(
+                call -> {
+                    throw new AssertionError("no call arrives");
+                },
+                Runnable::run);
 
         local.close();
 
-        assertThat(LocalCall.of(local, Method.PUT, List.of()).end).isCompletedWithValue("UNAVAILABLE: etcdserver: server stopped");
+        assertThat(LocalCall.of(local, Method.PUT, List.of()).end)
+                .isCompletedWithValue("UNAVAILABLE: etcdserver: server stopped");
     }
 }

@@ -65,10 +65,17 @@ final class ServedMemberTest {
         try (var loops = EventLoops.start(1);
                 var member = new ServedMember(framework.context(), "n1", new FakeMember(), environment)) {
             member.serve(loops, status -> {});
-            var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.join()).isEqualTo("OK");
+            var put =
+                    PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put))
+                            .end
+                            .join())
+                    .isEqualTo("OK");
             // The warning follows the response.
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put)).end.join()).isEqualTo("OK");
+            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put))
+                            .end
+                            .join())
+                    .isEqualTo("OK");
 
             assertThat(warnings).as("one line for each call").hasValueGreaterThan(0);
         }

@@ -16,7 +16,9 @@ import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
-/** The common part of unary calls and streams: the headers are its metadata, and the end of the connection cancels it. */
+/**
+ * The common part of unary calls and streams: the headers are its metadata, and the end of the connection cancels it.
+ */
 abstract sealed class GatewayCall extends CallContext implements HttpBody permits GatewayUnary, GatewayStream {
     private static final int SHORT_BYTES = 4 * 1024;
     private static final String PREFIX = "grpcgateway-";

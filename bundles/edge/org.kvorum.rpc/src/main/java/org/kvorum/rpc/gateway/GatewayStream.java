@@ -168,7 +168,8 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
                 exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
                 exchange.begin(200, "application/json");
             }
-            exchange.part(Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n"));
+            exchange.part(
+                    Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n"));
             counted().responded(response.length());
             mounted.metrics().sent(response.length());
         }

@@ -30,7 +30,12 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
     /** A deadline may answer before the handler does. */
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    GatewayUnary(HttpExchange exchange, MountedMethod mounted, RpcMethod.Unary method, MethodDescriptor descriptor, Gateway gateway) {
+    GatewayUnary(
+            HttpExchange exchange,
+            MountedMethod mounted,
+            RpcMethod.Unary method,
+            MethodDescriptor descriptor,
+            Gateway gateway) {
         super(exchange, mounted, descriptor, gateway);
         this.method = method;
         this.body = HttpBody.whole(

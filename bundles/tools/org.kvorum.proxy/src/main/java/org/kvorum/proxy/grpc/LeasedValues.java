@@ -38,7 +38,9 @@ final class LeasedValues {
         /** The revision in which this proxy got the leasing key; 0 if it does not own it. */
         long owned;
 
-        @Nullable Identity reader;
+        @Nullable
+        Identity reader;
+
         Bytes answer = Bytes.EMPTY;
 
         /** Running writes. The value is unknown while there are any. */
@@ -58,7 +60,8 @@ final class LeasedValues {
     }
 
     /** Returns the state of a key that is read; {@code null} if the key must not be kept now. */
-    @Nullable Held forReading(ByteString key) {
+    @Nullable
+    Held forReading(ByteString key) {
         var end = pauses.get(key);
         boolean paused = releasing.containsKey(key) || (end != null && ticker.nanos() - end < 0);
         return paused || (keys.size() >= KEYS_MAX && !keys.containsKey(key))

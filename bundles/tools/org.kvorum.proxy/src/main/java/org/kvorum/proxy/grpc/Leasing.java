@@ -216,10 +216,13 @@ final class Leasing implements Calls, AutoCloseable {
         var operation = RequestOp.newBuilder();
         switch (method.name()) {
             case "Put" -> operation.setRequestPut(Protobuf.decode(PutRequest.getDefaultInstance(), request));
-            case "DeleteRange" -> operation.setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request));
+            case "DeleteRange" ->
+                operation.setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request));
             case "Txn" -> operation.setRequestTxn(Protobuf.decode(TxnRequest.getDefaultInstance(), request));
             default -> {
-                return method.equals(Method.RANGE) ? range(identity, request) : upstream.call(method, identity, request);
+                return method.equals(Method.RANGE)
+                        ? range(identity, request)
+                        : upstream.call(method, identity, request);
             }
         }
         var write = new Write(identity, operation.build());
@@ -288,11 +291,17 @@ final class Leasing implements Calls, AutoCloseable {
     private static Bytes answer(TxnResponse done) {
         var only = done.getResponses(0);
         var header = done.getHeader();
-        return Protobuf.encode(switch (only.getResponseCase()) {
-            case RESPONSE_PUT -> only.getResponsePut().toBuilder().setHeader(header).build();
-            case RESPONSE_DELETE_RANGE -> only.getResponseDeleteRange().toBuilder().setHeader(header).build();
-            default -> only.getResponseTxn().toBuilder().setHeader(header).build();
-        });
+        return Protobuf.encode(
+                switch (only.getResponseCase()) {
+                    case RESPONSE_PUT ->
+                        only.getResponsePut().toBuilder().setHeader(header).build();
+                    case RESPONSE_DELETE_RANGE ->
+                        only.getResponseDeleteRange().toBuilder()
+                                .setHeader(header)
+                                .build();
+                    default ->
+                        only.getResponseTxn().toBuilder().setHeader(header).build();
+                });
     }
 
     /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */
