@@ -31,18 +31,21 @@ public final class Main {
             return;
         }
         var exit = new Exit();
+        exit.with(run(List.of(words), standardStreams(), System.getenv(), exit));
+    }
+
+    static Streams standardStreams() {
         // a channel, since a blocked read from it can be interrupted
-        var streams = new Streams(
+        return new Streams(
                 Channels.newInputStream(new FileInputStream(FileDescriptor.in).getChannel()),
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err));
-        exit.with(run(typed(List.of(words)), streams, System.getenv(), exit));
     }
 
-    static int run(List<String> words, Streams streams, Map<String, String> variables, Exit exit) {
+    static int run(List<String> words, Streams streams, Map<String, String> variables, Exit exit) throws IOException {
         var host = new SystemHost(variables);
         return Commands.ofProgram("kvorumctl")
-                .run(words, new Execution(new FlagConnector(host, streams), streams, host, exit.stop()));
+                .run(typed(words), new Execution(new FlagConnector(host, streams), streams, host, exit.stop()));
     }
 
     /** Returns the arguments as they were typed. Linux keeps the bytes that the JVM has replaced. */

@@ -2,14 +2,13 @@
 package org.kvorum.ctl;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.cli.Streams;
 
 /**
  * Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data archive.
@@ -31,21 +30,26 @@ final class Rehearsal {
 
     static void run() throws IOException, GeneralSecurityException {
         try (var server = RehearsalServer.plain()) {
-            LINES.forEach(words -> run(words, Map.of("ETCDCTL_ENDPOINTS", server.endpoint())));
+            for (var words : LINES) {
+                run(words, "--endpoints=" + server.endpoint());
+            }
         }
         Path pem = Files.createTempFile("kvorumctl", ".pem");
         Path key = Files.createTempFile("kvorumctl", ".key");
         try (var server = RehearsalServer.secure(pem, key)) {
-            run(List.of("get", "key", "--endpoints=" + server.endpoint(), "--cacert=" + pem, "--cert=" + pem, "--key=" + key), Map.of());
+            run(List.of("get", "key", "--cacert=" + pem, "--cert=" + pem, "--key=" + key), "--endpoints=" + server.endpoint());
         } finally {
             Files.delete(pem);
             Files.delete(key);
         }
     }
 
-    private static void run(List<String> words, Map<String, String> variables) {
-        var streams = new Streams(
-                InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
-        var unused = Main.run(words, streams, variables, new Exit());
+    /** The script discards the output. The user's variables stay out, because they may contradict the flags. */
+    private static void run(List<String> words, String endpoints) throws IOException {
+        var all = new ArrayList<>(words);
+        all.add(endpoints);
+        var variables = new HashMap<>(Map.copyOf(System.getenv()));
+        variables.keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
+        var unused = Main.run(all, Main.standardStreams(), variables, new Exit());
     }
 }

@@ -120,6 +120,7 @@ final class RehearsalServer implements AutoCloseable {
     private static void serve(DataInputStream in, OutputStream output) throws IOException {
         var out = new FrameOutput(256);
         out.frame(0, Frames.SETTINGS, 0, 0);
+        Frames.windowUpdate(out, 0, 1);
         in.skipNBytes(Frames.PREFACE.length);
         while (true) {
             output.write(out.array(), 0, out.length());
@@ -151,7 +152,9 @@ final class RehearsalServer implements AutoCloseable {
         out.bytes(message, 0, message.length);
         out.endFrame(start, Frames.DATA, 0, stream);
         start = out.beginFrame();
-        Hpack.literal(out, "grpc-status", "0");
+        // HPACK: grpc-status: 0, in Huffman code as Go sends it
+        var status = HexFormat.of().parseHex("00889acac8b21234da8f0130");
+        out.bytes(status, 0, status.length);
         out.endFrame(start, Frames.HEADERS, Frames.END_HEADERS | Frames.END_STREAM, stream);
     }
 

@@ -40,7 +40,7 @@ final class FlagConnectorTest {
     private static final String ANY_CERTIFICATE = "--insecure-skip-tls-verify";
 
     /** Returns the exit code, and the last line of the errors. */
-    private static String get(String endpoint, String... flags) {
+    private static String get(String endpoint, String... flags) throws IOException {
         var errors = new ByteArrayOutputStream();
         var words = new ArrayList<>(List.of("get", "key", "--endpoints=" + endpoint, "--command-timeout=1m"));
         words.addAll(List.of(flags));
@@ -50,7 +50,7 @@ final class FlagConnectorTest {
     }
 
     /** On a busy machine, the time may be over before the first handshake is. */
-    private static String failure(String endpoint, String... flags) {
+    private static String failure(String endpoint, String... flags) throws IOException {
         for (int millis = 250; ; millis *= 2) {
             var all = new ArrayList<>(List.of(flags));
             all.addAll(List.of("--dial-timeout=1m", "--command-timeout=" + millis + "ms"));
@@ -77,7 +77,7 @@ final class FlagConnectorTest {
     }
 
     @Test
-    void saysWhyThereIsNoConnection() {
+    void saysWhyThereIsNoConnection() throws IOException {
         String refused = "Error: context deadline exceeded: 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused (see --endpoints)";
         assertThat(failure("127.0.0.1:1")).isEqualTo("1 " + refused);
         assertThat(failure("127.0.0.1:1", "--user=name:password")).isEqualTo("2 " + refused);

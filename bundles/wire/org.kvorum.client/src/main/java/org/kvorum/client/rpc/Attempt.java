@@ -48,7 +48,8 @@ final class Attempt implements RequestStream, ResponseStream {
     Attempt start(Method method, Map<String, String> metadata) {
         channel = channels.pick();
         var unused = channel.thenCompose(connected -> {
-                    if (!method.equals(Method.AUTHENTICATE)) {
+                    // not the equals of the record, whose first call takes a tenth of the time of a short program
+                    if (!method.path().equals(Method.AUTHENTICATE.path())) {
                         token = tokens.token();
                     }
                     return token;
