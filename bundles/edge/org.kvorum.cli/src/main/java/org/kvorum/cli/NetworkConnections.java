@@ -80,7 +80,8 @@ public final class NetworkConnections implements Connections {
             known.add(client);
             return client;
         } catch (ExecutionException refused) {
-            throw new CommandFailure(CommandFailure.BAD_CONNECTION, Errors.of(refused).getMessage());
+            throw new CommandFailure(
+                    CommandFailure.BAD_CONNECTION, Errors.of(refused).getMessage());
         } catch (TimeoutException late) {
             throw new CommandFailure(CommandFailure.BAD_CONNECTION, GoStatus.told(GoStatus.expired(client)));
         } catch (InterruptedException interrupted) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The commands of kvorumctl, which take the arguments and flags of etcdctl and print the same output. They run on any
- * {@link Connections}: in the program kvorumctl and in the shell of a member. A command runs, and may block, on the thread of
- * its caller.
+ * {@link Connections}: in the program kvorumctl and in the shell of a member. A command runs, and may block, on the
+ * thread of its caller.
  */
 @Export
 @Version("1.0.0")

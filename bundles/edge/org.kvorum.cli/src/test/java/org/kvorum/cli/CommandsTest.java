@@ -86,7 +86,11 @@ class CommandsTest {
 
     @Test
     void requestThatIsTooLargeIsNotSent() {
-        assertThat(run(flags -> new PlainConnections(List.of("127.0.0.1:1"), Optional.empty()), "put", "key", "x".repeat(2 * 1024 * 1024)))
+        assertThat(run(
+                        flags -> new PlainConnections(List.of("127.0.0.1:1"), Optional.empty()),
+                        "put",
+                        "key",
+                        "x".repeat(2 * 1024 * 1024)))
                 .isEqualTo(1);
         assertThat(errors())
                 .endsWith("Error: rpc error: code = ResourceExhausted desc = trying to send message larger than max"

@@ -55,7 +55,8 @@ final class LockTest {
     private static final class Keys extends KVGrpc.KVImplBase {
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> reply) {
-            reply.onNext(TxnResponse.newBuilder().setSucceeded(true)
+            reply.onNext(TxnResponse.newBuilder()
+                    .setSucceeded(true)
                     .addResponses(ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()))
                     .addResponses(ResponseOp.newBuilder().setResponseRange(RangeResponse.getDefaultInstance()))
                     .build());

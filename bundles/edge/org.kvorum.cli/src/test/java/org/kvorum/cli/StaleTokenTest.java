@@ -71,7 +71,9 @@ final class StaleTokenTest {
     private final class Logins extends AuthGrpc.AuthImplBase {
         @Override
         public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> reply) {
-            reply.onNext(AuthenticateResponse.newBuilder().setToken("token" + logins.incrementAndGet()).build());
+            reply.onNext(AuthenticateResponse.newBuilder()
+                    .setToken("token" + logins.incrementAndGet())
+                    .build());
             reply.onCompleted();
         }
     }

@@ -45,7 +45,7 @@ public final class OtlpSenders implements GrpcSenderProvider {
                 (int) Math.min(config.getMaxResponseBodySize(), Integer.MAX_VALUE));
         var uri = config.getEndpoint();
         var endpoint = uri.getScheme() + "://" + uri.getAuthority()
-                + (uri.getPort() >= 0 ? "" : "https".equals(uri.getScheme()) ? ":443" : ":80");
+                + (uri.getAuthority().matches(".*:\\d+") ? "" : "https".equals(uri.getScheme()) ? ":443" : ":80");
         var scheduler = Scheduler.system();
         try {
             var balancer = new Balancer(List.of(endpoint), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST);

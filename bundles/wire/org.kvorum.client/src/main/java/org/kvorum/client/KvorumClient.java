@@ -230,7 +230,9 @@ public final class KvorumClient extends AbstractClient {
                 balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(CONNECT_TIMEOUT))
                         .exceptionallyComposeAsync(
                                 failure -> Errors.isRetryable(failure)
-                                        ? CompletableFuture.completedFuture(Stream.concat(balancer.endpoints().stream(), seeds.get().stream()).toList())
+                                        ? CompletableFuture.completedFuture(
+                                                Stream.concat(balancer.endpoints().stream(), seeds.get().stream())
+                                                        .toList())
                                         : CompletableFuture.failedFuture(failure),
                                 scheduler));
             }

@@ -36,7 +36,11 @@ public final class Bar implements AutoCloseable {
     public static Bar ofBytes(Call call, long total) {
         long start = call.nanoTime();
         // The blanks overwrite the end of a longer line.
-        return new Bar(call, total, HumanSize::of, done -> " " + HumanSize.of((long) (done * 1e9 / Math.max(1, call.nanoTime() - start))) + "/s   ");
+        return new Bar(
+                call,
+                total,
+                HumanSize::of,
+                done -> " " + HumanSize.of((long) (done * 1e9 / Math.max(1, call.nanoTime() - start))) + "/s   ");
     }
 
     /** Prints the progress if the percentage has changed. */
@@ -47,8 +51,8 @@ public final class Bar implements AutoCloseable {
         percent = 100 * done / total;
         int filled = (int) (WIDTH * done / total);
         call.output()
-                .text("\r " + amount.apply(done) + " / " + amount.apply(total) + " [" + "=".repeat(filled) + " ".repeat(WIDTH - filled) + "] "
-                        + percent + "%" + rate.apply(done))
+                .text("\r " + amount.apply(done) + " / " + amount.apply(total) + " [" + "=".repeat(filled)
+                        + " ".repeat(WIDTH - filled) + "] " + percent + "%" + rate.apply(done))
                 .flush();
     }
 

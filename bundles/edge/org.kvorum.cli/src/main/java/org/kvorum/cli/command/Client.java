@@ -153,7 +153,8 @@ public final class Client implements AutoCloseable {
         if (request.getSerializedSize() > requestBytesMax) {
             var refusal = new KvorumException(
                     StatusCode.RESOURCE_EXHAUSTED,
-                    "trying to send message larger than max (" + request.getSerializedSize() + " vs. " + requestBytesMax + ")");
+                    "trying to send message larger than max (" + request.getSerializedSize() + " vs. " + requestBytesMax
+                            + ")");
             attempts.add(Optional.of(refusal));
             call = CompletableFuture.failedFuture(refusal);
         } else {
@@ -181,6 +182,7 @@ public final class Client implements AutoCloseable {
         return await(call);
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
         running.add(call);
         var unused = call.whenComplete((response, failure) -> running.remove(call));

@@ -46,7 +46,8 @@ public record Span(ByteString key, ByteString end) {
     public static Span below(ByteString prefix) {
         var range = KeyRange.prefix(Bytes.wrap(prefix.toByteArray()));
         return new Span(
-                ByteString.copyFrom(range.key().asByteBuffer()), ByteString.copyFrom(range.rangeEnd().asByteBuffer()));
+                ByteString.copyFrom(range.key().asByteBuffer()),
+                ByteString.copyFrom(range.rangeEnd().asByteBuffer()));
     }
 
     /** Refuses flags that contradict each other. */

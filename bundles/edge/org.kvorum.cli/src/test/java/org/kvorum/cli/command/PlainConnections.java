@@ -33,7 +33,8 @@ public class PlainConnections implements Connections {
         this.endpoints = endpoints;
         this.page = page;
         var tls = ConnectionOptions.tls(TlsFiles.NONE, "", false);
-        var options = new ConnectionOptions(tls, false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
+        var options = new ConnectionOptions(
+                tls, false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
         try {
             this.real = new NetworkConnections(List.of(server), options, user, Duration.ofMinutes(1));
         } catch (IOException e) {

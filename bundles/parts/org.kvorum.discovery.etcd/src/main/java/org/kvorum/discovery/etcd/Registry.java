@@ -43,7 +43,8 @@ record Registry(int size, List<Entry> entries, long revision) {
      * @throws DiscoveryException if the cluster is full without it
      */
     void requireSeat(String key) {
-        boolean seated = founders().stream().anyMatch(entry -> entry.key().toStringUtf8().equals(key));
+        boolean seated =
+                founders().stream().anyMatch(entry -> entry.key().toStringUtf8().equals(key));
         if (!seated && entries.size() >= size) {
             throw new DiscoveryException("discovery: cluster is full: its " + size + " members are "
                     + founders().stream().map(Entry::text).collect(Collectors.joining(",")));

@@ -23,7 +23,9 @@ record RegistryClient(KvorumClient services, Balancer balancer, Scheduler schedu
      * @throws DiscoveryException if they are incomplete, or if a file for TLS is not valid
      */
     static RegistryClient of(MemberSettings settings) {
-        var endpoints = settings.get(Setting.DISCOVERY_ENDPOINTS).stream().map(String::strip).toList();
+        var endpoints = settings.get(Setting.DISCOVERY_ENDPOINTS).stream()
+                .map(String::strip)
+                .toList();
         if (endpoints.isEmpty()) {
             throw new DiscoveryException("--discovery-mode=etcd needs --discovery-endpoints and --discovery-token");
         }
@@ -47,7 +49,8 @@ record RegistryClient(KvorumClient services, Balancer balancer, Scheduler schedu
         try {
             var balancer = new Balancer(endpoints, new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST);
             var rpc = new RpcClient(balancer, user, scheduler);
-            return new RegistryClient(KvorumClient.over(rpc, settings.get(Setting.DISCOVERY_REQUEST_TIMEOUT)), balancer, scheduler);
+            return new RegistryClient(
+                    KvorumClient.over(rpc, settings.get(Setting.DISCOVERY_REQUEST_TIMEOUT)), balancer, scheduler);
         } catch (IOException e) {
             throw new DiscoveryException("discovery over TLS: " + e.getMessage());
         }
@@ -56,7 +59,9 @@ record RegistryClient(KvorumClient services, Balancer balancer, Scheduler schedu
     private static void check(String endpoint) {
         try {
             var url = Url.ofMember(endpoint.contains("://") ? endpoint : "http://" + endpoint);
-            if (!url.isSocket() && !url.address().host().isEmpty() && url.address().port() > 0) {
+            if (!url.isSocket()
+                    && !url.address().host().isEmpty()
+                    && url.address().port() > 0) {
                 return;
             }
         } catch (IllegalArgumentException e) {

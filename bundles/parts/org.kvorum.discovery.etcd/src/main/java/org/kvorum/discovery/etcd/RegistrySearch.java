@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.discovery.etcd;
 
-import org.kvorum.api.client.WatchEvent;
-import org.kvorum.api.client.listener.WatchListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +10,9 @@ import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.WatchRequest;
+import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
@@ -50,7 +50,8 @@ final class RegistrySearch {
      * @param memberId the id of the member, which is part of its key
      * @param pauseUnit the unit of the pauses between attempts, which grow by powers of two
      */
-    RegistrySearch(DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration pauseUnit) {
+    RegistrySearch(
+            DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration pauseUnit) {
         this.request = request;
         this.client = client;
         this.keys = keys;
@@ -65,24 +66,28 @@ final class RegistrySearch {
 
     private void attempt() {
         if (!result.isDone()) {
-            var unused = read().thenCompose(registry -> enter()).thenCompose(none -> awaitOthers()).whenComplete((members, failure) -> {
-                if (failure == null) {
-                    LOG.atInfo().addKeyValue("initial-cluster", members).log("found all needed peers from discovery server");
-                    result.complete(new DiscoveredCluster(members, keys.token()));
-                } else if (!result.isDone()) {
-                    failed(Futures.unwrap(failure));
-                }
-            });
+            var unused = read().thenCompose(registry -> enter())
+                    .thenCompose(none -> awaitOthers())
+                    .whenComplete((members, failure) -> {
+                        if (failure == null) {
+                            LOG.atInfo()
+                                    .addKeyValue("initial-cluster", members)
+                                    .log("found all needed peers from discovery server");
+                            result.complete(new DiscoveredCluster(members, keys.token()));
+                        } else if (!result.isDone()) {
+                            failed(Futures.unwrap(failure));
+                        }
+                    });
         }
     }
 
     /** Reads the registry, and fails if it is full without this member. */
     private CompletableFuture<Registry> read() {
         return client.keyValue().get(keys.size()).thenCompose(size -> {
-            int members = Registry.parseSize(size.orElseThrow(() -> new DiscoveryException(
-                            "discovery: size key not found: the service has no " + keys.size()
-                                    + "; put the number of members there, or correct --discovery-token"))
-                    .text());
+            int members = Registry.parseSize(
+                    size.orElseThrow(() -> new DiscoveryException("discovery: size key not found: the service has no "
+                                    + keys.size() + "; put the number of members there, or correct --discovery-token"))
+                            .text());
             return client.keyValue().get(Get.of(members())).thenApply(found -> {
                 var registry = new Registry(members, found.entries(), found.revision());
                 registry.requireSeat(ownKey);
@@ -101,10 +106,11 @@ final class RegistrySearch {
                 .then(Put.of(ownKey, request.self()))
                 .otherwise(Get.of(KeyRange.single(key)));
         return client.keyValue().txn(create).thenAccept(done -> {
-            var there = done.succeeded() ? request.self() : done.entries(0).get(0).text();
+            var there =
+                    done.succeeded() ? request.self() : done.entries(0).get(0).text();
             if (!there.equals(request.self())) {
-                throw new DiscoveryException(
-                        "discovery: found duplicate id: " + ownKey + " is " + there + ", this member is " + request.self());
+                throw new DiscoveryException("discovery: found duplicate id: " + ownKey + " is " + there
+                        + ", this member is " + request.self());
             }
         });
     }
@@ -117,7 +123,8 @@ final class RegistrySearch {
             }
             LOG.atInfo()
                     .addKeyValue("found-peers", registry.entries().size())
-                    .addKeyValue("needed-peers", registry.size() - registry.entries().size())
+                    .addKeyValue(
+                            "needed-peers", registry.size() - registry.entries().size())
                     .log("waiting for peers from discovery server");
             failures = 0;
             return awaitChange(registry.revision()).thenCompose(changed -> awaitOthers());

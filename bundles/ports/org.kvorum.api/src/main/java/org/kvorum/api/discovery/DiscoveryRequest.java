@@ -14,8 +14,7 @@ import org.kvorum.api.member.Setting;
  * @param loop for waiting and blocking work; the caller keeps it open until the search is over
  * @param memberIds derives the id of a member from {@link #self} and the cluster's token
  */
-public record DiscoveryRequest(
-        MemberSettings settings, EventLoop loop, ToLongBiFunction<String, String> memberIds) {
+public record DiscoveryRequest(MemberSettings settings, EventLoop loop, ToLongBiFunction<String, String> memberIds) {
     /** Returns the member's own name. */
     public String name() {
         return settings.get(Setting.NAME);

@@ -105,7 +105,8 @@ final class Connection implements RpcChannel {
         Hpack.literal(head, "content-type", "application/grpc");
         Hpack.literal(head, "te", "trailers");
         metadata.forEach((name, value) -> Hpack.literal(head, name, value));
-        var stream = streams.new Stream(head, method.equals(Method.WATCH.path()), responses, options.responseBytesMax());
+        var stream =
+                streams.new Stream(head, method.equals(Method.WATCH.path()), responses, options.responseBytesMax());
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.recipe;
 
-import org.kvorum.api.client.WatchEvent;
-import org.kvorum.api.client.listener.WatchListener;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -18,6 +16,8 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
+import org.kvorum.api.client.WatchEvent;
+import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
 

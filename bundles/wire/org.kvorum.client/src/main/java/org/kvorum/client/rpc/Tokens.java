@@ -13,8 +13,9 @@ import org.kvorum.bytes.WireWriter;
 
 /** The token of a user. Logs in when there is none; calls that need it meanwhile share that login. Thread-safe. */
 final class Tokens {
-    private static final CallOptions LOGIN =
-            CallOptions.within(Duration.ofSeconds(10)).with(CallOptions.REQUIRE_LEADER).idempotent(true);
+    private static final CallOptions LOGIN = CallOptions.within(Duration.ofSeconds(10))
+            .with(CallOptions.REQUIRE_LEADER)
+            .idempotent(true);
 
     /** The last one comes after authentication was enabled, while the client had no token. */
     private static final List<ErrorCode> STALE =

@@ -56,8 +56,8 @@ public final class AuthVerb {
 
     private static int status(Call call) {
         call.refuseArguments();
-        AuthStatusResponse status =
-                call.client().ask(Method.AUTH_STATUS, AuthStatusResponse.parser(), AuthStatusRequest.getDefaultInstance());
+        AuthStatusResponse status = call.client()
+                .ask(Method.AUTH_STATUS, AuthStatusResponse.parser(), AuthStatusRequest.getDefaultInstance());
         call.show(new Listed(
                 status,
                 List.of(
@@ -87,11 +87,13 @@ public final class AuthVerb {
             }
             call.client()
                     .ask(
-                            Method.ROLE_ADD, AuthRoleAddResponse.parser(),
+                            Method.ROLE_ADD,
+                            AuthRoleAddResponse.parser(),
                             AuthRoleAddRequest.newBuilder().setName(ROOT).build());
             call.client()
                     .ask(
-                            Method.USER_GRANT_ROLE, AuthUserGrantRoleResponse.parser(),
+                            Method.USER_GRANT_ROLE,
+                            AuthUserGrantRoleResponse.parser(),
                             AuthUserGrantRoleRequest.newBuilder()
                                     .setUser(ROOT)
                                     .setRole(ROOT)

@@ -81,7 +81,8 @@ public final class RoleVerb {
         String name = call.only("ROLE");
         var request = AuthRoleAddRequest.newBuilder().setName(name).build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.ROLE_ADD, AuthRoleAddResponse.parser(), request),
+                call.client()
+                        .askPatiently(CommandFailure.ERROR, Method.ROLE_ADD, AuthRoleAddResponse.parser(), request),
                 "Role " + name + " created"));
         return 0;
     }
@@ -90,7 +91,9 @@ public final class RoleVerb {
         String name = call.only("ROLE");
         var request = AuthRoleDeleteRequest.newBuilder().setRole(name).build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.ROLE_DELETE, AuthRoleDeleteResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR, Method.ROLE_DELETE, AuthRoleDeleteResponse.parser(), request),
                 "Role " + name + " deleted"));
         return 0;
     }
@@ -105,14 +108,18 @@ public final class RoleVerb {
         var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
         call.show(new RoleReply(
                 name,
-                call.client().askPatiently(CommandFailure.ERROR, Method.ROLE_GET, AuthRoleGetResponse.parser(), request)));
+                call.client()
+                        .askPatiently(CommandFailure.ERROR, Method.ROLE_GET, AuthRoleGetResponse.parser(), request)));
     }
 
     private static int list(Call call) {
         call.refuseArguments();
         call.show(new RoleListReply(call.client()
                 .askPatiently(
-                        CommandFailure.ERROR, Method.ROLE_LIST, AuthRoleListResponse.parser(), AuthRoleListRequest.getDefaultInstance())));
+                        CommandFailure.ERROR,
+                        Method.ROLE_LIST,
+                        AuthRoleListResponse.parser(),
+                        AuthRoleListRequest.getDefaultInstance())));
         return 0;
     }
 
@@ -127,7 +134,12 @@ public final class RoleVerb {
                 .setPerm(permission)
                 .build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.ROLE_GRANT_PERMISSION, AuthRoleGrantPermissionResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                Method.ROLE_GRANT_PERMISSION,
+                                AuthRoleGrantPermissionResponse.parser(),
+                                request),
                 "Role " + words.get(0) + " updated"));
         return 0;
     }
@@ -153,7 +165,12 @@ public final class RoleVerb {
                 .setRangeEnd(span.end())
                 .build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.ROLE_REVOKE_PERMISSION, AuthRoleRevokePermissionResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                Method.ROLE_REVOKE_PERMISSION,
+                                AuthRoleRevokePermissionResponse.parser(),
+                                request),
                 revoked(words.get(0), words.get(1), span.end())));
         return 0;
     }

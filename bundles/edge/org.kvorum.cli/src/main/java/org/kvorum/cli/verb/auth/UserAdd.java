@@ -18,7 +18,8 @@ final class UserAdd implements Verb {
     public int run(Call call) {
         AuthUserAddRequest request = request(call, call.only("NAME"), call.values());
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.USER_ADD, AuthUserAddResponse.parser(), request),
+                call.client()
+                        .askPatiently(CommandFailure.ERROR, Method.USER_ADD, AuthUserAddResponse.parser(), request),
                 "User " + request.getName() + " created"));
         return 0;
     }

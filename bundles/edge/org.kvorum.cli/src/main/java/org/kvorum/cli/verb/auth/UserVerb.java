@@ -81,7 +81,9 @@ public final class UserVerb {
         String name = call.only("USER");
         var request = AuthUserDeleteRequest.newBuilder().setName(name).build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.USER_DELETE, AuthUserDeleteResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR, Method.USER_DELETE, AuthUserDeleteResponse.parser(), request),
                 "User " + name + " deleted"));
         return 0;
     }
@@ -91,7 +93,8 @@ public final class UserVerb {
         AuthUserGetResponse user = call.client()
                 .askPatiently(
                         CommandFailure.ERROR,
-                        Method.USER_GET, AuthUserGetResponse.parser(),
+                        Method.USER_GET,
+                        AuthUserGetResponse.parser(),
                         AuthUserGetRequest.newBuilder().setName(name).build());
         if (!call.values().is("detail")) {
             String roles = String.join(" ", user.getRolesList());
@@ -111,7 +114,10 @@ public final class UserVerb {
         call.refuseArguments();
         AuthUserListResponse users = call.client()
                 .askPatiently(
-                        CommandFailure.ERROR, Method.USER_LIST, AuthUserListResponse.parser(), AuthUserListRequest.getDefaultInstance());
+                        CommandFailure.ERROR,
+                        Method.USER_LIST,
+                        AuthUserListResponse.parser(),
+                        AuthUserListRequest.getDefaultInstance());
         call.show(new Listed(users, users.getUsersList()));
         return 0;
     }
@@ -123,7 +129,12 @@ public final class UserVerb {
                 .setPassword(UserAdd.askPassword(call, name))
                 .build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.USER_CHANGE_PASSWORD, AuthUserChangePasswordResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                Method.USER_CHANGE_PASSWORD,
+                                AuthUserChangePasswordResponse.parser(),
+                                request),
                 "Password updated"));
         return 0;
     }
@@ -137,7 +148,12 @@ public final class UserVerb {
                 .setRole(role)
                 .build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.USER_GRANT_ROLE, AuthUserGrantRoleResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                Method.USER_GRANT_ROLE,
+                                AuthUserGrantRoleResponse.parser(),
+                                request),
                 "Role " + role + " is granted to user " + user));
         return 0;
     }
@@ -151,7 +167,12 @@ public final class UserVerb {
                 .setRole(role)
                 .build();
         call.show(Done.of(
-                call.client().askPatiently(CommandFailure.ERROR, Method.USER_REVOKE_ROLE, AuthUserRevokeRoleResponse.parser(), request),
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                Method.USER_REVOKE_ROLE,
+                                AuthUserRevokeRoleResponse.parser(),
+                                request),
                 "Role " + role + " is revoked from user " + user));
         return 0;
     }

@@ -72,7 +72,8 @@ final class CheckKeys {
     void requireNone() {
         RangeResponse found = call.client()
                 .ask(
-                        Method.RANGE, RangeResponse.parser(),
+                        Method.RANGE,
+                        RangeResponse.parser(),
                         RangeRequest.newBuilder()
                                 .setKey(span.key())
                                 .setRangeEnd(span.end())
@@ -100,7 +101,8 @@ final class CheckKeys {
         boolean interrupted = Thread.interrupted();
         try {
             long revision = ask(
-                            Method.DELETE_RANGE, DeleteRangeResponse.parser(),
+                            Method.DELETE_RANGE,
+                            DeleteRangeResponse.parser(),
                             DeleteRangeRequest.newBuilder()
                                     .setKey(span.key())
                                     .setRangeEnd(span.end())
@@ -124,7 +126,8 @@ final class CheckKeys {
     private void compact(long revision) {
         call.output().line("Compacting with revision " + revision).flush();
         ask(
-                Method.COMPACT, CompactionResponse.parser(),
+                Method.COMPACT,
+                CompactionResponse.parser(),
                 CompactionRequest.newBuilder()
                         .setRevision(revision)
                         .setPhysical(true)
@@ -140,7 +143,8 @@ final class CheckKeys {
                     .askOne(
                             endpoint,
                             AFTERWARDS,
-                            Method.DEFRAGMENT, DefragmentResponse.parser(),
+                            Method.DEFRAGMENT,
+                            DefragmentResponse.parser(),
                             DefragmentRequest.getDefaultInstance());
         } catch (KvorumException refusal) {
             throw Client.failure(CommandFailure.ERROR, "", refusal);

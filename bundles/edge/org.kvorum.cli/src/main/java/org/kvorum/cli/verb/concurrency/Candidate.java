@@ -62,7 +62,8 @@ final class Candidate implements AutoCloseable {
             leave();
             throw failure;
         }
-        var own = RangeRequest.newBuilder().setKey(ByteString.copyFrom(contender.key().asByteBuffer()));
+        var own = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFrom(contender.key().asByteBuffer()));
         return call.client().askPatiently(CommandFailure.ERROR, Method.RANGE, RangeResponse.parser(), own.build());
     }
 

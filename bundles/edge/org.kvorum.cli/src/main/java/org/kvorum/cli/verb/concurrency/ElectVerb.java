@@ -73,15 +73,21 @@ public final class ElectVerb implements Verb {
         try (var services = KvorumClient.over(client.patient(), Client.PATIENT);
                 var leaders = new Responses<>(KeyValue.parser())) {
             var candidates = client.await(new Election(services, Candidate.bytes(name))
-                    .observe(leader -> leader.map(Messages::encode).ifPresent(leaders::send), reason -> leaders.complete()));
+                    .observe(
+                            leader -> leader.map(Messages::encode).ifPresent(leaders::send),
+                            reason -> leaders.complete()));
             leaders.from(() -> {}, candidates::close);
             call.execution().stop().whenTold(leaders::close);
             for (var leader = leaders.next(); leader.isPresent(); leader = leaders.next()) {
                 // An entry has no header, but the formats other than the simple one print it.
                 var reply = RangeResponse.newBuilder().addKvs(leader.get());
                 if (call.format() != Format.SIMPLE) {
-                    var read = RangeRequest.newBuilder().setKey(leader.get().getKey()).setCountOnly(true);
-                    reply.setHeader(client.askPatiently(CommandFailure.ERROR, Method.RANGE, RangeResponse.parser(), read.build()).getHeader());
+                    var read = RangeRequest.newBuilder()
+                            .setKey(leader.get().getKey())
+                            .setCountOnly(true);
+                    reply.setHeader(client.askPatiently(
+                                    CommandFailure.ERROR, Method.RANGE, RangeResponse.parser(), read.build())
+                            .getHeader());
                 }
                 call.show(new GetReply(reply.build()));
             }

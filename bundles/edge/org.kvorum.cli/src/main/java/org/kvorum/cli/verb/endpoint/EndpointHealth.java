@@ -94,8 +94,8 @@ final class EndpointHealth implements Verb {
 
     private static String alarms(Call call, String endpoint) {
         try {
-            AlarmResponse response =
-                    call.client().askOne(endpoint, Method.ALARM, AlarmResponse.parser(), AlarmRequest.getDefaultInstance());
+            AlarmResponse response = call.client()
+                    .askOne(endpoint, Method.ALARM, AlarmResponse.parser(), AlarmRequest.getDefaultInstance());
             return response.getAlarmsCount() == 0
                     ? ""
                     : response.getAlarmsList().stream()

@@ -67,7 +67,10 @@ public final class EndpointVerb {
                 (client, endpoint) -> all.add(Map.entry(
                         endpoint,
                         client.askOne(
-                                endpoint, Method.STATUS, StatusResponse.parser(), StatusRequest.getDefaultInstance()))));
+                                endpoint,
+                                Method.STATUS,
+                                StatusResponse.parser(),
+                                StatusRequest.getDefaultInstance()))));
         call.show(new StatusReply(all));
         return failure.isEmpty() ? 0 : CommandFailure.ERROR;
     }
@@ -80,8 +83,8 @@ public final class EndpointVerb {
         String failure = Endpoints.forEach(
                 call,
                 "hash",
-                (client, endpoint) -> all.add(
-                        Map.entry(endpoint, client.askOne(endpoint, Method.HASH_KV, HashKVResponse.parser(), request))));
+                (client, endpoint) -> all.add(Map.entry(
+                        endpoint, client.askOne(endpoint, Method.HASH_KV, HashKVResponse.parser(), request))));
         call.show(new HashKvReply(all));
         if (!failure.isEmpty()) {
             throw new CommandFailure(CommandFailure.ERROR, failure);

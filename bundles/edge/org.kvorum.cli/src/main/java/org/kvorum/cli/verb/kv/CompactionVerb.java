@@ -38,7 +38,8 @@ public final class CompactionVerb implements Verb {
         long revision = revision(call.only("REVISION"));
         call.client()
                 .ask(
-                        Method.COMPACT, CompactionResponse.parser(),
+                        Method.COMPACT,
+                        CompactionResponse.parser(),
                         CompactionRequest.newBuilder()
                                 .setRevision(revision)
                                 .setPhysical(call.values().is("physical"))

@@ -41,7 +41,8 @@ public final class TxnVerb implements Verb {
         call.refuseArguments();
         call.client();
         TxnRequest request = new TxnScript(call).read();
-        call.show(new TxnReply(call.client().askPatiently(CommandFailure.ERROR, Method.TXN, TxnResponse.parser(), request)));
+        call.show(new TxnReply(
+                call.client().askPatiently(CommandFailure.ERROR, Method.TXN, TxnResponse.parser(), request)));
         return 0;
     }
 }

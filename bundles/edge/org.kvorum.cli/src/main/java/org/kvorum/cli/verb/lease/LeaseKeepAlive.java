@@ -81,11 +81,12 @@ final class LeaseKeepAlive implements Verb {
 
     private static CompletableFuture<Bytes> renew(RpcClient rpc, long id, Duration time) {
         var request = Client.encode(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        return rpc.call(Method.LEASE_KEEP_ALIVE, request, CallOptions.within(time)).thenApply(response -> {
-            if (Client.parse(LeaseKeepAliveResponse.parser(), response).getTTL() <= 0) {
-                throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);
-            }
-            return response;
-        });
+        return rpc.call(Method.LEASE_KEEP_ALIVE, request, CallOptions.within(time))
+                .thenApply(response -> {
+                    if (Client.parse(LeaseKeepAliveResponse.parser(), response).getTTL() <= 0) {
+                        throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);
+                    }
+                    return response;
+                });
     }
 }

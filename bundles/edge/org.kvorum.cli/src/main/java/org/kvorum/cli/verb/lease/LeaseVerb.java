@@ -69,7 +69,8 @@ public final class LeaseVerb {
                         call.client().timeout(),
                         CommandFailure.ERROR,
                         "failed to grant lease",
-                        Method.LEASE_GRANT, LeaseGrantResponse.parser(),
+                        Method.LEASE_GRANT,
+                        LeaseGrantResponse.parser(),
                         LeaseGrantRequest.newBuilder().setTTL(ttl).build())));
         return 0;
     }
@@ -89,7 +90,8 @@ public final class LeaseVerb {
                         call.client().timeout(),
                         CommandFailure.ERROR,
                         "failed to revoke lease",
-                        Method.LEASE_REVOKE, LeaseRevokeResponse.parser(),
+                        Method.LEASE_REVOKE,
+                        LeaseRevokeResponse.parser(),
                         LeaseRevokeRequest.newBuilder().setID(id).build());
         call.show(Done.of(response, "lease " + Hex.wide(id) + " revoked"));
         return 0;
@@ -102,7 +104,11 @@ public final class LeaseVerb {
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
         call.show(new TimeToLiveReply(
                 call.client()
-                        .askPatiently(CommandFailure.BAD_CONNECTION, Method.LEASE_TIME_TO_LIVE, LeaseTimeToLiveResponse.parser(), request),
+                        .askPatiently(
+                                CommandFailure.BAD_CONNECTION,
+                                Method.LEASE_TIME_TO_LIVE,
+                                LeaseTimeToLiveResponse.parser(),
+                                request),
                 keys));
         return 0;
     }
@@ -111,7 +117,8 @@ public final class LeaseVerb {
         call.show(new LeasesReply(call.client()
                 .askPatiently(
                         CommandFailure.BAD_CONNECTION,
-                        Method.LEASE_LEASES, LeaseLeasesResponse.parser(),
+                        Method.LEASE_LEASES,
+                        LeaseLeasesResponse.parser(),
                         LeaseLeasesRequest.getDefaultInstance())));
         return 0;
     }

@@ -42,7 +42,8 @@ public final class DefragVerb implements Verb {
                 call.client()
                         .askOne(
                                 endpoint,
-                                Method.DEFRAGMENT, DefragmentResponse.parser(),
+                                Method.DEFRAGMENT,
+                                DefragmentResponse.parser(),
                                 DefragmentRequest.getDefaultInstance());
                 call.output()
                         .line("Finished defragmenting etcd member[" + endpoint + "]. took " + took(call, start))

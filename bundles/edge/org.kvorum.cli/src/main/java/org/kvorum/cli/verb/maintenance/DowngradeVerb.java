@@ -54,7 +54,8 @@ public final class DowngradeVerb {
     private static int run(Call call, DowngradeAction action, String version) {
         DowngradeResponse response = call.client()
                 .ask(
-                        Method.DOWNGRADE, DowngradeResponse.parser(),
+                        Method.DOWNGRADE,
+                        DowngradeResponse.parser(),
                         DowngradeRequest.newBuilder()
                                 .setAction(action)
                                 .setVersion(version)

@@ -112,17 +112,23 @@ final class SnapshotFile {
     /** The default of {@code --command-timeout} does not apply: a large database takes longer. */
     private Responses<SnapshotResponse> open(String endpoint) {
         Duration time = call.values().isGiven("command-timeout") ? call.client().timeout() : Client.PATIENT;
-        return call.client()
-                .stream(Optional.of(endpoint), time, Method.SNAPSHOT, SnapshotResponse.parser(), SnapshotRequest.getDefaultInstance());
+        return call.client().stream(
+                Optional.of(endpoint),
+                time,
+                Method.SNAPSHOT,
+                SnapshotResponse.parser(),
+                SnapshotRequest.getDefaultInstance());
     }
 
     private long copy(Responses<SnapshotResponse> blobs, FileChannel target) throws IOException {
         long size = 0;
         var next = blobs.next();
-        long total = next.map(first -> first.getBlob().size() + first.getRemainingBytes()).orElse(0L);
+        long total = next.map(first -> first.getBlob().size() + first.getRemainingBytes())
+                .orElse(0L);
         try (var bar = Bar.ofBytes(call, total)) {
             for (; next.isPresent(); next = blobs.next()) {
-                version = next.get().getVersion().isEmpty() ? version : next.get().getVersion();
+                version =
+                        next.get().getVersion().isEmpty() ? version : next.get().getVersion();
                 for (ByteBuffer buffer = next.get().getBlob().asReadOnlyByteBuffer(); buffer.hasRemaining(); ) {
                     size += target.write(buffer);
                 }

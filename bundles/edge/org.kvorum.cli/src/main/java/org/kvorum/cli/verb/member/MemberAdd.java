@@ -23,7 +23,8 @@ final class MemberAdd implements Verb {
         boolean learner = call.values().is("learner");
         MemberAddResponse response = call.client()
                 .ask(
-                        Method.MEMBER_ADD, MemberAddResponse.parser(),
+                        Method.MEMBER_ADD,
+                        MemberAddResponse.parser(),
                         MemberAddRequest.newBuilder()
                                 .addAllPeerURLs(urls)
                                 .setIsLearner(learner)

@@ -85,7 +85,8 @@ public final class MemberVerb {
         long id = id(call);
         MemberRemoveResponse response = call.client()
                 .ask(
-                        Method.MEMBER_REMOVE, MemberRemoveResponse.parser(),
+                        Method.MEMBER_REMOVE,
+                        MemberRemoveResponse.parser(),
                         MemberRemoveRequest.newBuilder().setID(id).build());
         call.show(new MembersReply(
                 response,
@@ -100,7 +101,8 @@ public final class MemberVerb {
         long id = id(call);
         MemberPromoteResponse response = call.client()
                 .ask(
-                        Method.MEMBER_PROMOTE, MemberPromoteResponse.parser(),
+                        Method.MEMBER_PROMOTE,
+                        MemberPromoteResponse.parser(),
                         MemberPromoteRequest.newBuilder().setID(id).build());
         call.show(new MembersReply(
                 response,
@@ -115,7 +117,8 @@ public final class MemberVerb {
         long id = id(call);
         MemberUpdateResponse response = call.client()
                 .ask(
-                        Method.MEMBER_UPDATE, MemberUpdateResponse.parser(),
+                        Method.MEMBER_UPDATE,
+                        MemberUpdateResponse.parser(),
                         MemberUpdateRequest.newBuilder()
                                 .setID(id)
                                 .addAllPeerURLs(peerUrls(call))

@@ -54,7 +54,8 @@ public final class MoveLeaderVerb implements Verb {
         MoveLeaderResponse response = call.client()
                 .askOne(
                         endpoint,
-                        Method.MOVE_LEADER, MoveLeaderResponse.parser(),
+                        Method.MOVE_LEADER,
+                        MoveLeaderResponse.parser(),
                         MoveLeaderRequest.newBuilder().setTargetID(target).build());
         String text = "Leadership transferred from " + Hex.id(leader) + " to " + Hex.id(target);
         call.show(new Done(response, false, text));

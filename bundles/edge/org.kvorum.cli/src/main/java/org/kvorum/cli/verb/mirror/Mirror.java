@@ -79,7 +79,8 @@ final class Mirror {
         while (true) {
             RangeResponse page = source.askPatiently(
                     CommandFailure.ERROR,
-                    Method.RANGE, RangeResponse.parser(),
+                    Method.RANGE,
+                    RangeResponse.parser(),
                     RangeRequest.newBuilder()
                             .setKey(from)
                             .setRangeEnd(span.end())
@@ -148,7 +149,11 @@ final class Mirror {
     }
 
     private void commit(List<RequestOp> ops) {
-        write(Method.TXN, TxnResponse.parser(), TxnRequest.newBuilder().addAllSuccess(ops).build(), ops.size());
+        write(
+                Method.TXN,
+                TxnResponse.parser(),
+                TxnRequest.newBuilder().addAllSuccess(ops).build(),
+                ops.size());
     }
 
     private void write(Method method, Parser<?> parser, MessageLite request, int keys) {
