@@ -8,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class Served extends BareHost {
     private InputStream input = InputStream.nullInputStream();
 
     Served(BindableService... services) throws IOException {
-        var builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        var builder = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         for (BindableService service : services) {
             builder.addService(service);
         }

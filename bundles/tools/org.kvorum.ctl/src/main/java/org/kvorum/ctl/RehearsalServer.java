@@ -6,6 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ final class RehearsalServer implements AutoCloseable {
 
     private RehearsalServer(ServerSocket listener) throws IOException {
         this.listener = listener;
-        listener.bind(new InetSocketAddress("127.0.0.1", 0));
+        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         var thread = new Thread(this::accept, "rehearsal");
         thread.setDaemon(true);
         thread.start();

@@ -67,6 +67,7 @@ final class Writers implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void send(PutRequest request) {
         long start = call.nanoTime();
         var put = rpc.call(Method.PUT, Client.encode(request), CallOptions.within(Client.PATIENT));
