@@ -28,6 +28,16 @@ record CountedMessage(LongMessage message, Call call) implements LongMessage {
         return message.parts();
     }
 
+    /** The message may have a faster way than to collect its parts. */
+    @Override
+    public Bytes gather() {
+        try {
+            return message.gather();
+        } finally {
+            call.end();
+        }
+    }
+
     @Override
     public void release() {
         call.end();

@@ -4,11 +4,14 @@ package org.kvorum.http.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.LongMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
@@ -58,6 +61,48 @@ final class UnaryCallTest {
         }
 
         assertThat(kinds).containsExactly(Caller.Kind.UNKNOWN, Caller.Kind.PROCESS);
+    }
+
+    @Test
+    void letsALongMessageGatherItself() {
+        var events = new ArrayList<String>();
+        var message = new LongMessage() {
+            @Override
+            public long length() {
+                return 0;
+            }
+
+            @Override
+            public long partBytesMax() {
+                return 0;
+            }
+
+            @Override
+            public Iterator<Bytes> parts() {
+                events.add("parts");
+                return Collections.emptyIterator();
+            }
+
+            @Override
+            public Bytes gather() {
+                events.add("gather");
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public void release() {}
+        };
+        var contexts = new ArrayList<CallContext>();
+        var read = call.begin("x.Test", new RpcMethod.Unary("Read", Access.EVERYBODY, (context, request, reply) -> {
+            contexts.add((CallContext) context);
+            reply.send(message);
+        }));
+
+        read.onMessage(Request.of(Bytes.EMPTY));
+        read.onHalfClose();
+
+        assertThat(events).containsExactly("gather");
+        assertThat(contexts.get(0).counted().hasEnded()).isTrue();
     }
 
     private RpcMethod put() {
