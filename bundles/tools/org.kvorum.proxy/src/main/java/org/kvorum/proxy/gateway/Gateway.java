@@ -56,7 +56,7 @@ final class Gateway implements AutoCloseable {
                 .bind(address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            close(loops, lookups);
+            close();
             throw new IOException(
                     "cannot listen on " + address + ": " + ListenFailure.reason(bound.cause()), bound.cause());
         }
@@ -76,10 +76,6 @@ final class Gateway implements AutoCloseable {
     /** Closes all connections. */
     @Override
     public void close() {
-        close(loops, lookups);
-    }
-
-    private static void close(EventLoopGroup loops, ExecutorService lookups) {
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
         lookups.shutdownNow();
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
+import org.kvorum.command.Command;
 
 /** Makes unary calls to the cluster. Thread-safe; never blocks. */
 @FunctionalInterface
@@ -13,9 +14,9 @@ interface Calls {
     /** Makes a call. {@link Errors#status} converts its failure for a client. Cancelling it cancels the call. */
     CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request);
 
-    /** Makes a call of the proxy itself with decoded messages. */
-    default <A extends Message> CompletableFuture<A> ask(Method method, Message request, A response) {
-        return call(method, Identity.PROXY, Protobuf.encode(request))
+    /** Makes a call of the proxy itself, and decodes its response. */
+    default <A extends Message> CompletableFuture<A> ask(Command request, A response) {
+        return call(Method.of(request), Identity.PROXY, request.encode())
                 .thenApply(answer -> Protobuf.decode(response, answer));
     }
 

@@ -24,6 +24,7 @@ import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchSource;
+import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.WatchCancelRequest;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchRequest;
@@ -58,6 +59,14 @@ final class ClusterWatches {
     ClusterWatches(Upstream upstream, Scheduler scheduler) {
         this.upstream = upstream;
         this.scheduler = scheduler;
+    }
+
+    /** Opens a watch of the proxy itself, for the changes from now on. */
+    ResumingWatch open(KeyRange keys, Receiver receiver) {
+        var request = WatchCreateRequest.newBuilder()
+                .setKey(Protobuf.byteString(keys.key()))
+                .setRangeEnd(Protobuf.byteString(keys.rangeEnd()));
+        return open(Identity.PROXY, request.build(), receiver);
     }
 
     /** Opens a watch. */

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /** Checks whether the cluster answers. Each future completes with the problem, or with an empty text. Thread-safe. */
 record HealthChecks(Calls cluster, ClusterWatches watches, Scheduler scheduler) {
-    private static final ByteString KEY = ByteString.copyFromUtf8("a");
+    private static final Bytes KEY = Bytes.utf8("a");
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(1);
 
@@ -23,9 +23,7 @@ record HealthChecks(Calls cluster, ClusterWatches watches, Scheduler scheduler) 
     CompletableFuture<String> read() {
         var result = within(READ_TIMEOUT, "GET ERROR:context deadline exceeded");
         var call = cluster.call(
-                Method.RANGE,
-                Identity.PROXY,
-                Protobuf.encode(RangeRequest.newBuilder().setKey(KEY).build()));
+                Method.RANGE, Identity.PROXY, RangeRequest.of(KEY, Bytes.EMPTY).encode());
         var unused = call.whenComplete((response, failure) -> {
             // without permission there is also an answer
             boolean answered = failure == null || Errors.of(failure).status() == StatusCode.PERMISSION_DENIED;
@@ -37,8 +35,7 @@ record HealthChecks(Calls cluster, ClusterWatches watches, Scheduler scheduler) 
     /** Opens a watch. */
     CompletableFuture<String> watch() {
         var result = within(WATCH_TIMEOUT, "WATCH TIMEOUT");
-        var request = WatchCreateRequest.newBuilder().setKey(KEY).build();
-        var watch = watches.open(Identity.PROXY, request, new ClusterWatches.Receiver() {
+        var watch = watches.open(KeyRange.single(KEY), new ClusterWatches.Receiver() {
             @Override
             public void received(WatchResponse response) {
                 result.complete("");

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
 
 /** The values that a proxy keeps while it owns their leasing keys. Not thread-safe. */
 final class LeasedValues {
@@ -25,13 +25,13 @@ final class LeasedValues {
     private final Ticker ticker;
 
     /** The keys that were read through this proxy. */
-    private final TreeMap<ByteString, Held> keys = new TreeMap<>(KeySpan.ORDER);
+    private final TreeMap<Bytes, Held> keys = new TreeMap<>();
 
     /** The time until which a key must not be kept. */
-    private final Map<ByteString, Long> pauses = new HashMap<>();
+    private final Map<Bytes, Long> pauses = new HashMap<>();
 
     /** The keys whose leasing key this proxy is deleting, with the number of requests. They must not be kept. */
-    private final Map<ByteString, Integer> releasing = new HashMap<>();
+    private final Map<Bytes, Integer> releasing = new HashMap<>();
 
     /** The state of a key in this proxy. */
     static final class Held {
@@ -61,7 +61,7 @@ final class LeasedValues {
 
     /** Returns the state of a key that is read; {@code null} if the key must not be kept now. */
     @Nullable
-    Held forReading(ByteString key) {
+    Held forReading(Bytes key) {
         var end = pauses.get(key);
         boolean paused = releasing.containsKey(key) || (end != null && ticker.nanos() - end < 0);
         return paused || (keys.size() >= KEYS_MAX && !keys.containsKey(key))
@@ -70,13 +70,13 @@ final class LeasedValues {
     }
 
     /** Forgets a key, and does not keep it until {@link #released} is called. */
-    void releasing(ByteString key) {
+    void releasing(Bytes key) {
         pause(key);
         drop(key);
         releasing.merge(key, 1, Integer::sum);
     }
 
-    void released(ByteString key) {
+    void released(Bytes key) {
         releasing.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
     }
 
@@ -85,7 +85,7 @@ final class LeasedValues {
     }
 
     /** Forgets a key. Its running writes stay known, because they may still use a leasing key that exists. */
-    void drop(ByteString key) {
+    void drop(Bytes key) {
         var held = keys.get(key);
         if (held != null) {
             held.forget();
@@ -97,7 +97,7 @@ final class LeasedValues {
     }
 
     /** Does not keep a key for a while. */
-    void pause(ByteString key) {
+    void pause(Bytes key) {
         long now = ticker.nanos();
         if (pauses.size() >= PAUSES_MAX) {
             pauses.values().removeIf(end -> end - now < 0);
@@ -105,19 +105,20 @@ final class LeasedValues {
         pauses.put(key, now + PAUSE_NANOS);
     }
 
-    List<Held> within(KeySpan span) {
+    List<Held> within(KeyRange span) {
         if (span.isSingle()) {
             var held = keys.get(span.key());
             return held == null ? List.of() : List.of(held);
         }
-        if (!span.isOpen() && KeySpan.ORDER.compare(span.key(), span.end()) >= 0) {
+        if (span.isEmpty()) {
             return List.of();
         }
-        return List.copyOf((span.isOpen() ? keys.tailMap(span.key()) : keys.subMap(span.key(), span.end())).values());
+        return List.copyOf(
+                (span.isOpen() ? keys.tailMap(span.key()) : keys.subMap(span.key(), span.rangeEnd())).values());
     }
 
     /** Returns the revision of the leasing key if the span is one key that this proxy owns, otherwise 0. */
-    long owned(KeySpan span) {
+    long owned(KeyRange span) {
         var held = span.isSingle() ? keys.get(span.key()) : null;
         return held == null ? 0 : held.owned;
     }

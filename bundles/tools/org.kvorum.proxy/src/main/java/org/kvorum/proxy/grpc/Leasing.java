@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.protobuf.ByteString;
+import static org.kvorum.proto.etcdserverpb.TxnRequest.SUCCESS_FIELD_NUMBER;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,23 +11,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.Leases;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
-import org.kvorum.proto.etcdserverpb.PutRequest;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
+import org.kvorum.command.Command;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.command.Touch;
+import org.kvorum.command.TxnRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.RequestOp;
-import org.kvorum.proto.etcdserverpb.TxnRequest;
 import org.kvorum.proto.etcdserverpb.TxnResponse;
-import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
@@ -58,10 +63,10 @@ final class Leasing implements Calls, AutoCloseable {
     /** Guarded by this object, like all other state. */
     private final LeasedValues values;
 
-    /** Complete when the leasing key is deleted. */
-    private final Map<ByteString, CompletableFuture<Void>> releases = new HashMap<>();
+    /** Complete when the leasing key of a key is deleted. */
+    private final Map<Bytes, CompletableFuture<Void>> releases = new HashMap<>();
 
-    Leasing(Calls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, ByteString prefix) {
+    Leasing(Calls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, Bytes prefix) {
         this.upstream = upstream;
         this.leases = leases;
         this.watches = watches;
@@ -101,9 +106,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Watches the leasing keys. Until that works, no value is kept. */
     private synchronized void monitor() {
-        var request =
-                WatchCreateRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
-        monitor = watches.open(Identity.PROXY, request.build(), new ClusterWatches.Receiver() {
+        monitor = watches.open(leasingKeys.all(), new ClusterWatches.Receiver() {
             @Override
             public void received(WatchResponse response) {
                 if (response.getCanceled()) {
@@ -137,8 +140,8 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Gives back the leasing keys that were revoked while nobody was watching. */
     private void releaseRevoked() {
-        var request = RangeRequest.newBuilder().setKey(leasingKeys.prefix()).setRangeEnd(leasingKeys.end());
-        var unused = upstream.ask(Method.RANGE, request.build(), RangeResponse.getDefaultInstance())
+        var all = leasingKeys.all();
+        var unused = upstream.ask(RangeRequest.of(all.key(), all.rangeEnd()), RangeResponse.getDefaultInstance())
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
                         restartMonitor();
@@ -153,16 +156,16 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Returns whether this proxy owns the leasing key, and another one wants to write. */
     private boolean isRevoked(KeyValue leasingKey) {
-        return leasingKey.getValue().equals(LeasingKeys.REVOKE) && leasingKey.getLease() == leaseId();
+        return LeasingKeys.isRevoked(leasingKey) && leasingKey.getLease() == leaseId();
     }
 
     private void changed(Event event) {
-        var leasingKey = event.getKv().getKey();
+        var key = leasingKeys.keyOf(event.getKv());
         if (event.getType() == Event.EventType.DELETE) {
             CompletableFuture<Void> released;
             synchronized (this) {
-                values.drop(leasingKeys.keyOf(leasingKey));
-                released = releases.remove(leasingKey);
+                values.drop(key);
+                released = releases.remove(key);
             }
             if (released != null) {
                 released.complete(null);
@@ -173,11 +176,11 @@ final class Leasing implements Calls, AutoCloseable {
     }
 
     private void release(KeyValue leasingKey) {
-        release(leasingKeys.keyOf(leasingKey.getKey()), leasingKey.getCreateRevision());
+        release(leasingKeys.keyOf(leasingKey), leasingKey.getCreateRevision());
     }
 
     /** Gives back the leasing key of a key, unless it was created after the revision. */
-    private void release(ByteString key, long revision) {
+    private void release(Bytes key, long revision) {
         long owner;
         synchronized (this) {
             values.releasing(key);
@@ -186,8 +189,8 @@ final class Leasing implements Calls, AutoCloseable {
         delete(key, revision, owner);
     }
 
-    private void delete(ByteString key, long revision, long owner) {
-        var unused = upstream.ask(Method.TXN, leasingKeys.delete(key, revision), TxnResponse.getDefaultInstance())
+    private void delete(Bytes key, long revision, long owner) {
+        var unused = upstream.ask(leasingKeys.delete(key, revision), TxnResponse.getDefaultInstance())
                 .whenComplete((response, failure) -> {
                     if (failure != null && owner != 0 && owner == leaseId()) {
                         later(() -> delete(key, revision, owner));
@@ -213,22 +216,36 @@ final class Leasing implements Calls, AutoCloseable {
 
     @Override
     public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
-        var operation = RequestOp.newBuilder();
-        switch (method.name()) {
-            case "Put" -> operation.setRequestPut(Protobuf.decode(PutRequest.getDefaultInstance(), request));
+        return switch (method.name()) {
+            case "Range" -> range(identity, request);
+            case "Put" -> write(method, identity, request, PutRequest::decode, RequestOp.REQUEST_PUT_FIELD_NUMBER);
             case "DeleteRange" ->
-                operation.setRequestDeleteRange(Protobuf.decode(DeleteRangeRequest.getDefaultInstance(), request));
-            case "Txn" -> operation.setRequestTxn(Protobuf.decode(TxnRequest.getDefaultInstance(), request));
-            default -> {
-                return method.equals(Method.RANGE)
-                        ? range(identity, request)
-                        : upstream.call(method, identity, request);
-            }
-        }
-        var write = new Write(identity, operation.build());
-        if (write.spans.isEmpty()) {
+                write(
+                        method,
+                        identity,
+                        request,
+                        DeleteRangeRequest::decode,
+                        RequestOp.REQUEST_DELETE_RANGE_FIELD_NUMBER);
+            case "Txn" -> write(method, identity, request, TxnRequest::decode, RequestOp.REQUEST_TXN_FIELD_NUMBER);
+            default -> upstream.call(method, identity, request);
+        };
+    }
+
+    /** Makes a write. {@code field} is the place of its request in an operation of a transaction. */
+    private CompletableFuture<Bytes> write(
+            Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder, int field) {
+        // The keys are copied, because some are kept longer than the request.
+        var spans = Protobuf.touches(decoder, request).stream()
+                .filter(Touch::changes)
+                .map(Touch::keys)
+                .map(keys -> new KeyRange(keys.key().compact(), keys.rangeEnd()))
+                .toList();
+        if (spans.isEmpty()) {
             return upstream.call(method, identity, request);
         }
+        var unguarded = new WireWriter(request.length())
+                .message(SUCCESS_FIELD_NUMBER, operation -> operation.bytesPresent(field, request));
+        var write = new Write(identity, unguarded.toBytes(), spans);
         attempt(write);
         var settled = write.result.whenComplete((response, failure) -> ended(write, failure));
         return Calls.linked(write.result, settled.thenApply(Leasing::answer));
@@ -237,10 +254,9 @@ final class Leasing implements Calls, AutoCloseable {
     // ------------------------------------------------------------ reads
 
     private CompletableFuture<Bytes> range(Identity identity, Bytes encoded) {
-        var request = Protobuf.decode(RangeRequest.getDefaultInstance(), encoded);
-        var key = request.getKey();
-        boolean plain = !key.isEmpty()
-                && request.equals(RangeRequest.newBuilder().setKey(key).build());
+        var request = RangeRequest.decode(encoded);
+        var key = request.key().compact();
+        boolean plain = !key.isEmpty() && request.equals(RangeRequest.of(key, Bytes.EMPTY));
         Held held;
         long changes;
         long owner;
@@ -255,7 +271,8 @@ final class Leasing implements Calls, AutoCloseable {
         if (held == null) {
             return upstream.call(Method.RANGE, identity, encoded);
         }
-        return upstream.call(Method.TXN, identity, Protobuf.encode(leasingKeys.acquire(request, owner)))
+        return upstream.call(
+                        Method.TXN, identity, leasingKeys.acquire(key, owner).encode())
                 .thenApply(answer -> acquired(
                         Protobuf.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
     }
@@ -268,7 +285,7 @@ final class Leasing implements Calls, AutoCloseable {
                     && response.getResponses(0).getResponseRange().getKvsList().stream()
                             .allMatch(pair -> pair.getLease() == 0)
                     && found.get(0).getLease() == owner
-                    && !found.get(0).getValue().equals(LeasingKeys.REVOKE);
+                    && !LeasingKeys.isRevoked(found.get(0));
             owned = own ? found.get(0).getCreateRevision() : 0;
         }
         RangeResponse value = response.getResponses(0).getResponseRange().toBuilder()
@@ -307,27 +324,32 @@ final class Leasing implements Calls, AutoCloseable {
     /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */
     private static final class Write {
         private final Identity identity;
-        private final RequestOp operation;
-        private final List<KeySpan> spans;
+
+        /** A transaction that only has the write. */
+        private final Bytes unguarded;
+
+        /** The keys that it can change, whichever branch it takes. */
+        private final List<KeyRange> spans;
+
         private final CompletableFuture<TxnResponse> result = new CompletableFuture<>();
 
         /** The keys in which it counts as a writer. */
         private final Set<Held> touched = new HashSet<>();
 
         /** The keys that it may write because this proxy owns their leasing key, with the revision of that. */
-        private final Map<ByteString, Long> owned = new LinkedHashMap<>();
+        private final Map<Bytes, Long> owned = new LinkedHashMap<>();
 
-        Write(Identity identity, RequestOp operation) {
+        Write(Identity identity, Bytes unguarded, List<KeyRange> spans) {
             this.identity = identity;
-            this.operation = operation;
-            this.spans = KeySpan.written(operation);
+            this.unguarded = unguarded;
+            this.spans = spans;
         }
     }
 
     private void ended(Write write, @Nullable Throwable failure) {
         if (failure != null && Errors.of(failure).isIndeterminate()) {
             // The write may still happen, at any time while these leasing keys exist.
-            Map<ByteString, Long> owned;
+            Map<Bytes, Long> owned;
             synchronized (this) {
                 owned = new LinkedHashMap<>(write.owned);
             }
@@ -343,7 +365,8 @@ final class Leasing implements Calls, AutoCloseable {
 
     private void attempt(Write write) {
         var result = write.result;
-        var request = TxnRequest.newBuilder().addSuccess(write.operation);
+        // The parts of a message add up.
+        var request = new WireWriter(write.unguarded.length()).raw(write.unguarded);
         synchronized (this) {
             if (result.isDone()) {
                 return;
@@ -360,10 +383,10 @@ final class Leasing implements Calls, AutoCloseable {
                 if (owned != 0) {
                     write.owned.put(span.key(), owned);
                 }
-                leasingKeys.guard(request, span, owned);
+                leasingKeys.guard(span, owned).writeTo(request);
             }
         }
-        var unused = upstream.call(Method.TXN, write.identity, Protobuf.encode(request.build()))
+        var unused = upstream.call(Method.TXN, write.identity, request.toBytes())
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
@@ -391,13 +414,14 @@ final class Leasing implements Calls, AutoCloseable {
     private CompletableFuture<Void> revoke(KeyValue leasingKey) {
         CompletableFuture<Void> released;
         synchronized (this) {
-            values.pause(leasingKeys.keyOf(leasingKey.getKey()));
-            released = releases.computeIfAbsent(leasingKey.getKey(), key -> new CompletableFuture<>());
+            var key = leasingKeys.keyOf(leasingKey);
+            values.pause(key);
+            released = releases.computeIfAbsent(key, absent -> new CompletableFuture<>());
         }
         if (leasingKey.getLease() == leaseId()) {
             release(leasingKey);
-        } else if (!leasingKey.getValue().equals(LeasingKeys.REVOKE)) {
-            var unused = upstream.ask(Method.TXN, LeasingKeys.revoke(leasingKey), TxnResponse.getDefaultInstance());
+        } else if (!LeasingKeys.isRevoked(leasingKey)) {
+            var unused = upstream.ask(LeasingKeys.revoke(leasingKey), TxnResponse.getDefaultInstance());
         }
         return released;
     }

@@ -1,112 +1,94 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.protobuf.ByteString;
-import org.kvorum.proto.etcdserverpb.Compare;
-import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
-import org.kvorum.proto.etcdserverpb.PutRequest;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proto.etcdserverpb.RequestOp;
-import org.kvorum.proto.etcdserverpb.TxnRequest;
+import static org.kvorum.proto.etcdserverpb.Compare.CREATE_REVISION_FIELD_NUMBER;
+
+import java.util.List;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Compare;
+import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestOp;
+import org.kvorum.command.TxnRequest;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /**
- * The requests for leasing keys, as etcd's proxies make them.
+ * The transactions for leasing keys, as etcd's proxies make them.
  *
- * @param prefix the leasing key of a key is that key with this prefix
+ * @param prefix the leasing key of a key is that key with this prefix; not empty
  */
-record LeasingKeys(ByteString prefix) {
+record LeasingKeys(Bytes prefix) {
     /** The value of a leasing key whose owner must delete it. */
-    static final ByteString REVOKE = ByteString.copyFromUtf8("REVOKE");
+    private static final Bytes REVOKE = Bytes.utf8("REVOKE");
 
-    /** Returns the first key after all leasing keys. */
-    ByteString end() {
-        return Namespace.end(prefix);
+    /** Returns the range of all leasing keys. */
+    KeyRange all() {
+        return KeyRange.prefix(prefix);
     }
 
     /** Returns the key that a leasing key stands for. */
-    ByteString keyOf(ByteString leasingKey) {
-        return leasingKey.substring(prefix.size());
+    Bytes keyOf(KeyValue leasingKey) {
+        return Protobuf.bytes(leasingKey.getKey().substring(prefix.length()));
+    }
+
+    /** Returns whether the owner of a leasing key was asked to delete it. */
+    static boolean isRevoked(KeyValue leasingKey) {
+        return Protobuf.bytes(leasingKey.getValue()).equals(REVOKE);
     }
 
     /** Reads a key, and takes its leasing key with the lease {@code owner}. If that fails, reads the leasing key. */
-    TxnRequest acquire(RangeRequest request, long owner) {
-        var key = request.getKey();
-        var leasingKey = KeySpan.of(prefix.concat(key));
-        var read = RequestOp.newBuilder().setRequestRange(request);
-        var acquisition = TxnRequest.newBuilder()
-                .addCompare(createdBefore(leasingKey, 1))
-                // a key with a lease can disappear without a write
-                .addCompare(Compare.newBuilder()
-                        .setKey(key)
-                        .setTarget(Compare.CompareTarget.LEASE)
-                        .setResult(Compare.CompareResult.EQUAL)
-                        .setLease(0))
-                .addSuccess(read)
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(
-                                PutRequest.newBuilder().setKey(leasingKey.key()).setLease(owner)))
-                .addFailure(read)
-                .addFailure(reading(leasingKey));
-        return acquisition.build();
+    TxnRequest acquire(Bytes key, long owner) {
+        var read = reading(KeyRange.single(key));
+        var leasing = KeyRange.single(prefix.concat(key));
+        var take = new RequestOp.Put(new PutRequest(leasing.key(), Bytes.EMPTY, owner, false, false, false));
+        // a key with a lease can disappear without a write
+        var hasNoLease = Compare.number(key, Compare.LEASE, Compare.EQUAL, 0);
+        return new TxnRequest(
+                List.of(createdBefore(leasing, 1), hasNoLease), List.of(read, take), List.of(read, reading(leasing)));
     }
 
     /** Deletes the leasing key of a key, unless it was created after the revision. */
-    TxnRequest delete(ByteString key, long revision) {
-        var leasingKey = prefix.concat(key);
-        var request = TxnRequest.newBuilder()
-                .addCompare(createdBefore(KeySpan.of(leasingKey), revision + 1))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leasingKey)));
-        return request.build();
+    TxnRequest delete(Bytes key, long revision) {
+        var leasing = KeyRange.single(prefix.concat(key));
+        var delete = new RequestOp.DeleteRange(new DeleteRangeRequest(leasing.key(), Bytes.EMPTY, false));
+        return new TxnRequest(List.of(createdBefore(leasing, revision + 1)), List.of(delete), List.of());
     }
 
     /** Asks the owner of a leasing key to delete it. */
     static TxnRequest revoke(KeyValue leasingKey) {
-        var request = TxnRequest.newBuilder()
-                .addCompare(Compare.newBuilder()
-                        .setKey(leasingKey.getKey())
-                        .setTarget(Compare.CompareTarget.CREATE)
-                        .setResult(Compare.CompareResult.EQUAL)
-                        .setCreateRevision(leasingKey.getCreateRevision()))
-                .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder()
-                                .setKey(leasingKey.getKey())
-                                .setValue(REVOKE)
-                                .setIgnoreLease(true)));
-        return request.build();
+        var key = Protobuf.bytes(leasingKey.getKey());
+        var isSame = Compare.number(key, Compare.CREATE, Compare.EQUAL, leasingKey.getCreateRevision());
+        var mark = new RequestOp.Put(new PutRequest(key, REVOKE, 0, false, false, true));
+        return new TxnRequest(List.of(isSame), List.of(mark), List.of());
     }
 
     /**
-     * Lets a write fail if there is a leasing key for the span, and read these keys then.
+     * Returns the part of a transaction that lets it fail if there is a leasing key for the span, and read these keys
+     * then.
      *
      * @param owned the revision of a leasing key that does not count, because the writer owns it; or 0
      */
-    void guard(TxnRequest.Builder write, KeySpan span, long owned) {
-        var leasing = leasing(span);
-        write.addCompare(createdBefore(leasing, owned + 1)).addFailure(reading(leasing));
+    TxnRequest guard(KeyRange span, long owned) {
+        var end = span.isOpen() ? all().rangeEnd() : prefix.concat(span.rangeEnd());
+        var leasing = new KeyRange(prefix.concat(span.key()), span.isSingle() ? Bytes.EMPTY : end);
+        return new TxnRequest(List.of(createdBefore(leasing, owned + 1)), List.of(), List.of(reading(leasing)));
     }
 
-    private KeySpan leasing(KeySpan span) {
-        if (span.isSingle()) {
-            return KeySpan.of(prefix.concat(span.key()));
-        }
-        return new KeySpan(prefix.concat(span.key()), span.isOpen() ? end() : prefix.concat(span.end()));
-    }
-
-    private static RequestOp.Builder reading(KeySpan span) {
-        return RequestOp.newBuilder()
-                .setRequestRange(RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()));
+    private static RequestOp reading(KeyRange span) {
+        return new RequestOp.Range(RangeRequest.of(span.key(), span.rangeEnd()));
     }
 
     /** Compares the revisions in which keys were created. A missing key has the revision 0. */
-    private static Compare createdBefore(KeySpan span, long revision) {
-        return Compare.newBuilder()
-                .setKey(span.key())
-                .setRangeEnd(span.end())
-                .setTarget(Compare.CompareTarget.CREATE)
-                .setResult(Compare.CompareResult.LESS)
-                .setCreateRevision(revision)
-                .build();
+    private static Compare createdBefore(KeyRange span, long revision) {
+        return new Compare(
+                Compare.LESS,
+                Compare.CREATE,
+                span.key(),
+                CREATE_REVISION_FIELD_NUMBER,
+                revision,
+                Bytes.EMPTY,
+                span.rangeEnd());
     }
 }

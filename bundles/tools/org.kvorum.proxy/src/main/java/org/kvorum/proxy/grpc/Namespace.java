@@ -45,11 +45,14 @@ final class Namespace implements ChannelSource {
     private static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
     private final ByteString prefix;
+    private final ByteString prefixEnd;
     private final ChannelSource cluster;
 
     /** Creates a view of the cluster. The prefix is not empty. */
     Namespace(ByteString prefix, ChannelSource cluster) {
         this.prefix = prefix;
+        this.prefixEnd =
+                Protobuf.byteString(KeyRange.prefix(Protobuf.bytes(prefix)).rangeEnd());
         this.cluster = cluster;
     }
 
@@ -201,7 +204,7 @@ final class Namespace implements ChannelSource {
         }
         builder.setField(key, prefix.concat(first));
         if (end != null && !last.isEmpty()) {
-            builder.setField(end, last.equals(NUL) ? end(prefix) : prefix.concat(last));
+            builder.setField(end, last.equals(NUL) ? prefixEnd : prefix.concat(last));
         }
     }
 
@@ -240,11 +243,5 @@ final class Namespace implements ChannelSource {
         } else if (message.hasField(field)) {
             builder.setField(field, translation.apply((Message) message.getField(field)));
         }
-    }
-
-    /** Returns the first key after all keys with the prefix; a zero byte if there is none. */
-    static ByteString end(ByteString prefix) {
-        var keys = KeyRange.prefix(Bytes.wrap(prefix.toByteArray()));
-        return ByteString.copyFrom(keys.rangeEnd().toByteArray());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -31,6 +32,14 @@ final class Protobuf {
     /** Returns the full name of a method, as in {@code etcdserverpb.KV/Put}. */
     static String path(MethodDescriptor method) {
         return method.getService().getFullName() + "/" + method.getName();
+    }
+
+    static Bytes bytes(ByteString bytes) {
+        return Bytes.wrap(bytes.toByteArray());
+    }
+
+    static ByteString byteString(Bytes bytes) {
+        return ByteString.copyFrom(bytes.asByteBuffer());
     }
 
     static Bytes encode(Message message) {

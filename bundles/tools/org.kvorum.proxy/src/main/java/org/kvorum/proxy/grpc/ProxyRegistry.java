@@ -4,7 +4,6 @@ package org.kvorum.proxy.grpc;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,14 +11,14 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Put;
-import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.recipe.Registration;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.RangeRequest;
 import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
-import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
 import org.slf4j.Logger;
@@ -102,9 +101,8 @@ final class ProxyRegistry implements AutoCloseable {
         if (!registers) {
             return CompletableFuture.completedFuture(answer(List.of()));
         }
-        var key = ByteString.copyFromUtf8(prefix);
-        var request = RangeRequest.newBuilder().setKey(key).setRangeEnd(Namespace.end(key));
-        return cluster.ask(Method.RANGE, request.build(), RangeResponse.getDefaultInstance())
+        var keys = KeyRange.prefix(Bytes.utf8(prefix));
+        return cluster.ask(RangeRequest.of(keys.key(), keys.rangeEnd()), RangeResponse.getDefaultInstance())
                 .thenApply(found -> answer(found.getKvsList().stream()
                         .flatMap(pair -> registered(pair.getValue().toStringUtf8()))
                         .toList()));

@@ -57,7 +57,7 @@ final class ProxyServices implements AutoCloseable {
         this.client = KvorumClient.over(rpc, OWN_TIMEOUT);
         var clusterWatches = new ClusterWatches(upstream, scheduler);
         this.health = new HealthChecks(upstream, clusterWatches, scheduler);
-        var leasingPrefix = ByteString.copyFromUtf8(settings.leasingPrefix());
+        var leasingPrefix = Bytes.utf8(settings.leasingPrefix());
         this.leasing = leasingPrefix.isEmpty()
                 ? null
                 : new Leasing(upstream, client.leases(), clusterWatches, scheduler, leasingPrefix);

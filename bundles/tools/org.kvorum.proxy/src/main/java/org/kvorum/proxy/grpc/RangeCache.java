@@ -45,7 +45,7 @@ final class RangeCache {
             return new Key(
                     identity,
                     request.toBuilder().setSerializable(true).build(),
-                    new KeySpan(request.getKey(), request.getRangeEnd()).range());
+                    new KeyRange(Protobuf.bytes(request.getKey()), Protobuf.bytes(request.getRangeEnd())));
         }
     }
 

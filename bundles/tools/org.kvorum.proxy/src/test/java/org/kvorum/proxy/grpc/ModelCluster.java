@@ -19,6 +19,7 @@ import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.Compare;
 import org.kvorum.proto.etcdserverpb.LeaseGrantRequest;
 import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
@@ -47,7 +48,7 @@ final class ModelCluster implements RpcChannel {
     final List<Watcher> watchers = new ArrayList<>();
 
     private final EventLoop loop;
-    private final TreeMap<ByteString, KeyValue> keys = new TreeMap<>(KeySpan.ORDER);
+    private final TreeMap<ByteString, KeyValue> keys = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
     private final Map<Long, Runnable> renewals = new HashMap<>();
     private long revision = 1;
     private long lastLease;
@@ -135,7 +136,7 @@ final class ModelCluster implements RpcChannel {
     }
 
     private static boolean contains(ByteString key, ByteString end, KeyValue pair) {
-        return new KeySpan(key, end).range().overlaps(KeySpan.of(pair.getKey()).range());
+        return new KeyRange(Protobuf.bytes(key), Protobuf.bytes(end)).contains(Protobuf.bytes(pair.getKey()));
     }
 
     private List<KeyValue> find(ByteString key, ByteString end) {
