@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.sockets;
 
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -18,38 +19,7 @@ public final class AddressText {
         if (ip == null) {
             return inet.getHostString() + ":" + inet.getPort();
         }
-        return (ip instanceof Inet6Address six ? "[" + shorten(six) + "]" : ip.getHostAddress()) + ":" + inet.getPort();
-    }
-
-    /** Leaves out the longest run of zero groups, the first of several, if it is longer than one. */
-    private static String shorten(Inet6Address address) {
-        var bytes = address.getAddress();
-        var groups = new int[8];
-        for (int i = 0; i < groups.length; i++) {
-            groups[i] = (bytes[2 * i] & 0xff) << 8 | (bytes[2 * i + 1] & 0xff);
-        }
-        int start = -1;
-        int length = 1;
-        for (int i = 0; i < groups.length; i++) {
-            int end = i;
-            while (end < groups.length && groups[end] == 0) {
-                end++;
-            }
-            if (end - i > length) {
-                start = i;
-                length = end - i;
-            }
-        }
-        var out = new StringBuilder();
-        for (int i = 0; i < groups.length; i++) {
-            if (i == start) {
-                out.append("::");
-                i += length - 1;
-            } else {
-                out.append(out.isEmpty() || out.charAt(out.length() - 1) == ':' ? "" : ":")
-                        .append(Integer.toHexString(groups[i]));
-            }
-        }
-        return out.toString();
+        return (ip instanceof Inet6Address six ? "[" + NetUtil.toAddressString(six) + "]" : ip.getHostAddress()) + ":"
+                + inet.getPort();
     }
 }

@@ -3,8 +3,7 @@ package org.kvorum.sockets;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -44,7 +43,7 @@ final class NotifySocket {
             var connected = new Bootstrap()
                     .group(group)
                     .channel(EpollDomainDatagramChannel.class)
-                    .handler(new Deaf())
+                    .handler(new ChannelInboundHandlerAdapter())
                     .connect(address);
             done(connected);
             done(connected.channel().writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)));
@@ -54,19 +53,10 @@ final class NotifySocket {
         }
     }
 
-    private static void done(io.netty.channel.ChannelFuture future) throws IOException {
+    private static void done(ChannelFuture future) throws IOException {
         boolean inTime = future.awaitUninterruptibly(PATIENCE_MILLIS);
         if (!future.isSuccess()) {
             throw new IOException(inTime ? "refused: " + future.cause() : "timed out", future.cause());
-        }
-    }
-
-    /** Ignores incoming messages. */
-    @ChannelHandler.Sharable
-    private static final class Deaf extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            io.netty.util.ReferenceCountUtil.release(message);
         }
     }
 }

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -18,19 +17,7 @@ import org.kvorum.bytes.WireWriter;
 public record AlarmRequest(int action, long memberId, int alarm) implements Command {
     /** Reads the message. */
     public static AlarmRequest decode(Bytes message) {
-        int action = 0;
-        long memberId = 0;
-        int alarm = 0;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> action = in.int32();
-                case VARINT + 2 -> memberId = in.varint();
-                case VARINT + 3 -> alarm = in.int32();
-                default -> in.skip();
-            }
-        }
-        return new AlarmRequest(action, memberId, alarm);
+        return new AlarmRequest((int) findNumber(1, message), findNumber(2, message), (int) findNumber(3, message));
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
+import static org.kvorum.bytes.WireReader.findText;
+
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -219,35 +221,31 @@ public sealed interface AuthCommand extends Command {
                 WireReader.check(message);
                 yield field == 1000 ? new Enable() : new Disable();
             }
-            case 1012 -> new Authenticate(nameBeforePassword(message), text(3, message));
-            case 1100 -> new UserAdd(nameBeforePassword(message), noPassword(message), text(4, message));
-            case 1101 -> new UserDelete(text(1, message));
-            case 1103 -> new UserChangePassword(nameBeforePassword(message), text(3, message));
-            case 1104 -> new UserGrantRole(text(1, message), text(2, message));
-            case 1105 -> new UserRevokeRole(text(1, message), text(2, message));
-            case 1200 -> new RoleAdd(text(1, message));
-            case 1201 -> new RoleDelete(text(1, message));
+            case 1012 -> new Authenticate(nameBeforePassword(message), findText(3, message));
+            case 1100 -> new UserAdd(nameBeforePassword(message), noPassword(message), findText(4, message));
+            case 1101 -> new UserDelete(findText(1, message));
+            case 1103 -> new UserChangePassword(nameBeforePassword(message), findText(3, message));
+            case 1104 -> new UserGrantRole(findText(1, message), findText(2, message));
+            case 1105 -> new UserRevokeRole(findText(1, message), findText(2, message));
+            case 1200 -> new RoleAdd(findText(1, message));
+            case 1201 -> new RoleDelete(findText(1, message));
             case 1203 -> {
                 var permission = WireReader.findMessage(2, message);
                 yield new RoleGrantPermission(
-                        text(1, message), permission == null ? null : Permission.decode(permission));
+                        findText(1, message), permission == null ? null : Permission.decode(permission));
             }
             case 1204 ->
                 new RoleRevokePermission(
-                        text(1, message),
+                        findText(1, message),
                         new KeyRange(WireReader.findBytes(2, message), WireReader.findBytes(3, message)));
             default -> null;
         };
     }
 
-    private static String text(int wanted, Bytes message) {
-        return WireReader.findText(wanted, message);
-    }
-
     /** The password in field 2 is not kept, but must be a valid text. */
     private static String nameBeforePassword(Bytes message) {
-        var unused = text(2, message);
-        return text(1, message);
+        var unused = findText(2, message);
+        return findText(1, message);
     }
 
     private static boolean noPassword(Bytes message) {

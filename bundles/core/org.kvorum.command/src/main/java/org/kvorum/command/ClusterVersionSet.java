@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.findText;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -16,15 +15,7 @@ import org.kvorum.bytes.WireWriter;
 public record ClusterVersionSet(String version) implements Command {
     /** Reads the message. */
     public static ClusterVersionSet decode(Bytes message) {
-        String version = "";
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> version = in.string();
-                default -> in.skip();
-            }
-        }
-        return new ClusterVersionSet(version);
+        return new ClusterVersionSet(findText(1, message));
     }
 
     @Override

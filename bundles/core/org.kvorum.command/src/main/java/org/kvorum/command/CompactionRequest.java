@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -17,17 +16,7 @@ import org.kvorum.bytes.WireWriter;
 public record CompactionRequest(long revision, boolean physical) implements Command {
     /** Reads the message. */
     public static CompactionRequest decode(Bytes message) {
-        long revision = 0;
-        boolean physical = false;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> revision = in.varint();
-                case VARINT + 2 -> physical = in.bool();
-                default -> in.skip();
-            }
-        }
-        return new CompactionRequest(revision, physical);
+        return new CompactionRequest(findNumber(1, message), findNumber(2, message) != 0);
     }
 
     @Override

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.WireReader.findText;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -18,17 +17,7 @@ import org.kvorum.bytes.WireWriter;
 public record DowngradeInfoSet(boolean enabled, String version) implements Command {
     /** Reads the message. */
     public static DowngradeInfoSet decode(Bytes message) {
-        boolean enabled = false;
-        String version = "";
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> enabled = in.bool();
-                case BYTES + 2 -> version = in.string();
-                default -> in.skip();
-            }
-        }
-        return new DowngradeInfoSet(enabled, version);
+        return new DowngradeInfoSet(findNumber(1, message) != 0, findText(2, message));
     }
 
     @Override

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -16,17 +15,7 @@ import org.kvorum.bytes.WireWriter;
 public record LeaseCheckpoint(long id, long remainingTtlSeconds) {
     /** Reads the message. */
     public static LeaseCheckpoint decode(Bytes message) {
-        long id = 0;
-        long remainingTtlSeconds = 0;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                case VARINT + 2 -> remainingTtlSeconds = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new LeaseCheckpoint(id, remainingTtlSeconds);
+        return new LeaseCheckpoint(findNumber(1, message), findNumber(2, message));
     }
 
     /** Writes the fields of the message, in ascending order. */

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -17,17 +16,7 @@ import org.kvorum.bytes.WireWriter;
 public record LeaseGrantRequest(long ttlSeconds, long id) implements Command {
     /** Reads the message. */
     public static LeaseGrantRequest decode(Bytes message) {
-        long ttlSeconds = 0;
-        long id = 0;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> ttlSeconds = in.varint();
-                case VARINT + 2 -> id = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new LeaseGrantRequest(ttlSeconds, id);
+        return new LeaseGrantRequest(findNumber(1, message), findNumber(2, message));
     }
 
     @Override

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -16,15 +15,7 @@ import org.kvorum.bytes.WireWriter;
 public record LeaseRevokeRequest(long id) implements Command {
     /** Reads the message. */
     public static LeaseRevokeRequest decode(Bytes message) {
-        long id = 0;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> id = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new LeaseRevokeRequest(id);
+        return new LeaseRevokeRequest(findNumber(1, message));
     }
 
     @Override

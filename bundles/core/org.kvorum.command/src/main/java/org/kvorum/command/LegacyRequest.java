@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findBytes;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import java.util.List;
 import java.util.Set;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -29,21 +28,11 @@ public record LegacyRequest(long requestId, String method, String path, String v
 
     /** Reads the message. It is of proto2, whose texts may be any bytes. */
     public static LegacyRequest decode(Bytes message) {
-        long requestId = 0;
-        String method = "";
-        String path = "";
-        String value = "";
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> requestId = in.varint();
-                case BYTES + 2 -> method = in.bytes().toStringUtf8();
-                case BYTES + 3 -> path = in.bytes().toStringUtf8();
-                case BYTES + 4 -> value = in.bytes().toStringUtf8();
-                default -> in.skip();
-            }
-        }
-        return new LegacyRequest(requestId, method, path, value);
+        return new LegacyRequest(
+                findNumber(1, message),
+                findBytes(2, message).toStringUtf8(),
+                findBytes(3, message).toStringUtf8(),
+                findBytes(4, message).toStringUtf8());
     }
 
     @Override

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findBytes;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -21,19 +20,7 @@ public record Permission(int type, KeyRange keys) {
 
     /** Reads the message. */
     public static Permission decode(Bytes message) {
-        int type = READ;
-        Bytes key = Bytes.EMPTY;
-        Bytes rangeEnd = Bytes.EMPTY;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + 1 -> type = in.int32();
-                case BYTES + 2 -> key = in.bytes();
-                case BYTES + 3 -> rangeEnd = in.bytes();
-                default -> in.skip();
-            }
-        }
-        return new Permission(type, new KeyRange(key, rangeEnd));
+        return new Permission((int) findNumber(1, message), new KeyRange(findBytes(2, message), findBytes(3, message)));
     }
 
     /** Writes the fields of the message. */

@@ -7,23 +7,18 @@ import org.kvorum.api.auth.Access;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
-import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.spi.Contender;
 import org.kvorum.client.spi.LockQueue;
 
 /** {@code v3electionpb.Election}: the oldest key below the name leads, and its value is what the leader proclaims. */
-public final class ElectionService implements RpcService {
-    private final Member member;
-    private final Environment environment;
+public final class ElectionService extends QueueService {
 
     /** Creates the service. */
     public ElectionService(Member member, Environment environment) {
-        this.member = member;
-        this.environment = environment;
+        super(member, environment);
     }
 
     @Override
@@ -34,28 +29,25 @@ public final class ElectionService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                UnaryMethod.of(Method.CAMPAIGN, this::client, ElectionService::campaign),
-                UnaryMethod.of(Method.PROCLAIM, this::client, (request, client, end) -> proclaim(request, client)),
-                UnaryMethod.of(Method.LEADER, this::client, (request, client, end) -> leader(request, client)),
+                unary(Method.CAMPAIGN, ElectionService::campaign),
+                unary(Method.PROCLAIM, ElectionService::proclaim),
+                unary(Method.LEADER, ElectionService::leader),
                 new RpcMethod.ServerStreaming(
                         Method.OBSERVE.name(),
                         Access.CHECKED_BY_METHOD,
                         (context, responses) -> new Observer(client(context), responses)),
-                UnaryMethod.of(Method.RESIGN, this::client, (request, client, end) -> resign(request, client)));
+                unary(Method.RESIGN, ElectionService::resign));
     }
 
-    private LocalClient client(RpcContext context) {
-        return new LocalClient(member, environment.random(), context::caller);
-    }
-
-    private static CompletableFuture<Bytes> campaign(Bytes message, LocalClient client, CallEnd end) {
+    private static CompletableFuture<Bytes> campaign(Bytes message, LocalClient client) {
         var request = NameLeaseValue.decode(message);
         return client.session(request.lease())
                 .thenCompose(lease -> client.queue().enter(request.name(), lease, request.value()))
                 .thenCompose(contender -> proclaimAnew(contender, request.value(), client))
-                .thenCompose(contender -> win(contender, client, end))
+                .thenCompose(contender -> win(contender, client))
                 .thenApply(contender -> {
-                    var leader = new LeaderKey(request.name(), contender.key(), contender.createRevision(), contender.lease());
+                    var leader = new LeaderKey(
+                            request.name(), contender.key(), contender.createRevision(), contender.lease());
                     return client.header(contender.revision())
                             .message(2, leader::writeTo)
                             .toBytes();
@@ -72,17 +64,12 @@ public final class ElectionService implements RpcService {
                 .exceptionallyCompose(failure -> leave(contender, client, failure));
     }
 
-    private static CompletableFuture<Contender> win(Contender contender, LocalClient client, CallEnd end) {
-        var turn = client.queue().awaitTurn(contender);
-        end.cancels(turn);
-        return turn.thenApply(come -> {
-                    if (end.isCancelled()) {
-                        throw RpcFailures.canceled();
-                    }
-                    return contender;
-                })
-                .exceptionallyCompose(failure ->
-                        end.isCancelled() ? leave(contender, client, failure) : CompletableFuture.failedFuture(failure));
+    private static CompletableFuture<Contender> win(Contender contender, LocalClient client) {
+        return client.awaitTurn(contender)
+                .thenApply(come -> client.unlessCancelled(contender))
+                .exceptionallyCompose(failure -> client.isCancelled()
+                        ? leave(contender, client, failure)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static CompletableFuture<Contender> leave(Contender contender, LocalClient client, Throwable failure) {

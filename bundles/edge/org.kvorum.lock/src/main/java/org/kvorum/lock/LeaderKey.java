@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.WireReader.findBytes;
+import static org.kvorum.bytes.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
@@ -18,21 +17,8 @@ import org.kvorum.bytes.WireWriter;
  */
 record LeaderKey(Bytes name, Bytes key, long createRevision, long lease) {
     static LeaderKey decode(Bytes message) {
-        Bytes name = Bytes.EMPTY;
-        Bytes key = Bytes.EMPTY;
-        long createRevision = 0;
-        long lease = 0;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + 1 -> name = in.bytes();
-                case BYTES + 2 -> key = in.bytes();
-                case VARINT + 3 -> createRevision = in.varint();
-                case VARINT + 4 -> lease = in.varint();
-                default -> in.skip();
-            }
-        }
-        return new LeaderKey(name, key, createRevision, lease);
+        return new LeaderKey(
+                findBytes(1, message), findBytes(2, message), findNumber(3, message), findNumber(4, message));
     }
 
     void writeTo(WireWriter out) {

@@ -2,13 +2,13 @@
 package org.kvorum.lock;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.KeyValue;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.rpc.WatchSource;
+import org.kvorum.client.spi.Contender;
 import org.kvorum.client.spi.LockQueue;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.local.HubSource;
@@ -20,22 +20,18 @@ final class LocalClient {
 
     private final Member member;
     private final RandomGenerator random;
-    private final Supplier<Caller> caller;
+    private final RpcContext call;
     private final KeyValue keyValue;
     private final WatchSource watches;
     private final LockQueue queue;
 
-    /**
-     * Creates the client of one call.
-     *
-     * @param caller returns the origin of the call; called for each request, because a client may wait long for a lock
-     */
-    LocalClient(Member member, RandomGenerator random, Supplier<Caller> caller) {
+    /** Creates the client. It asks for the caller at each request, because a client may wait long for a lock. */
+    LocalClient(Member member, RandomGenerator random, RpcContext call) {
         this.member = member;
         this.random = random;
-        this.caller = caller;
-        this.keyValue = new LocalKeyValue(member, caller);
-        this.watches = new HubSource(member, caller);
+        this.call = call;
+        this.keyValue = new LocalKeyValue(member, call::caller);
+        this.watches = new HubSource(member, call::caller);
         this.queue = new LockQueue(keyValue, watches, Runnable::run);
     }
 
@@ -45,7 +41,27 @@ final class LocalClient {
             return CompletableFuture.completedFuture(lease);
         }
         long id = Math.max(1, random.nextLong() & Long.MAX_VALUE);
-        return member.propose(new LeaseGrantRequest(SESSION_TTL_SECONDS, id), caller.get()).thenApply(granted -> id);
+        return member.propose(new LeaseGrantRequest(SESSION_TTL_SECONDS, id), call.caller())
+                .thenApply(granted -> id);
+    }
+
+    /** Completes when the contender is the first of its queue. Fails if the call is canceled before. */
+    CompletableFuture<?> awaitTurn(Contender contender) {
+        var turn = queue.awaitTurn(contender);
+        call.onCancel(() -> turn.completeExceptionally(RpcFailures.canceled()));
+        return turn;
+    }
+
+    boolean isCancelled() {
+        return call.isCancelled();
+    }
+
+    /** Returns the result, or throws if nobody would receive it. */
+    <T> T unlessCancelled(T result) {
+        if (isCancelled()) {
+            throw RpcFailures.canceled();
+        }
+        return result;
     }
 
     KeyValue keyValue() {

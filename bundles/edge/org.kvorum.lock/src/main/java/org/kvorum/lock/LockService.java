@@ -9,23 +9,18 @@ import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
-import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.Contender;
 import org.kvorum.command.KeyRange;
 
 /** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
-public final class LockService implements RpcService {
-    private final Member member;
-    private final Environment environment;
+public final class LockService extends QueueService {
 
     /** Creates the service. */
     public LockService(Member member, Environment environment) {
-        this.member = member;
-        this.environment = environment;
+        super(member, environment);
     }
 
     @Override
@@ -35,32 +30,20 @@ public final class LockService implements RpcService {
 
     @Override
     public List<RpcMethod> methods() {
-        return List.of(
-                UnaryMethod.of(Method.LOCK, this::client, LockService::lock),
-                UnaryMethod.of(Method.UNLOCK, this::client, (request, client, end) -> unlock(request, client)));
+        return List.of(unary(Method.LOCK, LockService::lock), unary(Method.UNLOCK, LockService::unlock));
     }
 
-    private LocalClient client(RpcContext context) {
-        return new LocalClient(member, environment.random(), context::caller);
-    }
-
-    private static CompletableFuture<Bytes> lock(Bytes message, LocalClient client, CallEnd end) {
+    private static CompletableFuture<Bytes> lock(Bytes message, LocalClient client) {
         var request = NameLeaseValue.decode(message);
         return client.session(request.lease())
                 .thenCompose(lease -> client.queue().enter(request.name(), lease, Bytes.EMPTY))
-                .thenCompose(contender -> hold(contender, client, end));
+                .thenCompose(contender -> hold(contender, client));
     }
 
-    private static CompletableFuture<Bytes> hold(Contender contender, LocalClient client, CallEnd end) {
-        var turn = client.queue().awaitTurn(contender);
-        end.cancels(turn);
-        return turn.thenCompose(come -> confirm(contender, client))
-                .thenApply(confirmed -> {
-                    if (end.isCancelled()) {
-                        throw RpcFailures.canceled();
-                    }
-                    return confirmed;
-                })
+    private static CompletableFuture<Bytes> hold(Contender contender, LocalClient client) {
+        return client.awaitTurn(contender)
+                .thenCompose(come -> confirm(contender, client))
+                .thenApply(client::unlessCancelled)
                 .exceptionallyCompose(failure -> release(contender, client, failure))
                 .thenApply(confirmed -> client.header(confirmed.orElseThrow(LockService::expired))
                         .bytes(2, contender.key())
@@ -68,8 +51,8 @@ public final class LockService implements RpcService {
     }
 
     /**
-     * Completes with the revision of the answer's header. A contender that had to wait is read again, because its lease may
-     * have ended meanwhile; the result is empty then.
+     * Completes with the revision of the answer's header. A contender that had to wait is read again, because its lease
+     * may have ended meanwhile; the result is empty then.
      */
     private static CompletableFuture<Optional<Long>> confirm(Contender contender, LocalClient client) {
         if (contender.first()) {
@@ -78,7 +61,8 @@ public final class LockService implements RpcService {
         return client.queue().find(contender);
     }
 
-    private static CompletableFuture<Optional<Long>> release(Contender contender, LocalClient client, Throwable failure) {
+    private static CompletableFuture<Optional<Long>> release(
+            Contender contender, LocalClient client, Throwable failure) {
         return delete(contender.key(), client).handle((revision, ignored) -> {
             throw RpcFailures.of(failure);
         });

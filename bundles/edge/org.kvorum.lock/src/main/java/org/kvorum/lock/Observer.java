@@ -82,16 +82,18 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
 
     private void look() {
         stopWatching();
-        var unused = client.keyValue().get(LockQueue.first(name)).whenComplete((found, failure) -> serial.execute(() -> {
-            if (failure != null || ended) {
-                end();
-            } else if (found.entries().isEmpty()) {
-                following = false;
-                watch(LockQueue.keys(name), found.revision());
-            } else {
-                follow(found.entries().get(0), found.revision());
-            }
-        }));
+        var unused = client.keyValue()
+                .get(LockQueue.first(name))
+                .whenComplete((found, failure) -> serial.execute(() -> {
+                    if (failure != null || ended) {
+                        end();
+                    } else if (found.entries().isEmpty()) {
+                        following = false;
+                        watch(LockQueue.keys(name), found.revision());
+                    } else {
+                        follow(found.entries().get(0), found.revision());
+                    }
+                }));
     }
 
     private void follow(Entry leader, long revision) {
@@ -102,7 +104,12 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
 
     private void watch(KeyRange keys, long startRevision) {
         stopWatching();
-        watch = new ResumingWatch(client.watches(), ResumingWatch.request(keys, startRevision).toBytes(), serial, this).start();
+        watch = new ResumingWatch(
+                        client.watches(),
+                        ResumingWatch.request(keys, startRevision).toBytes(),
+                        serial,
+                        this)
+                .start();
     }
 
     private void stopWatching() {
@@ -112,7 +119,8 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
     }
 
     private void tell(Entry leader, long revision) {
-        responses.send(client.header(revision).bytesPresent(2, Messages.encode(leader)).toBytes());
+        responses.send(
+                client.header(revision).bytesPresent(2, Messages.encode(leader)).toBytes());
     }
 
     @Override

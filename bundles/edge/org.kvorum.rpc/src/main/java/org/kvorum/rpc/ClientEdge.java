@@ -217,7 +217,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 new WatchService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),
-                new MaintenanceService(member, Member.ETCD_VERSION),
+                new MaintenanceService(member),
                 new AuthService(member),
                 new HealthService(() -> member.fault().isEmpty(), loop));
     }

@@ -2,7 +2,9 @@
 package org.kvorum.rpc;
 
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +50,9 @@ final class ServedMember implements AutoCloseable {
 
     private @Nullable ClientEdge edge;
     private volatile @Nullable ServiceRegistration<ClientEndpointReady> ready;
-    private @Nullable ServiceRegistration<?> channel;
-    private @Nullable ServiceRegistration<?> slowRequests;
+
+    /** The services of the edge; the newest comes first. */
+    private final Deque<ServiceRegistration<?>> registrations = new ArrayDeque<>();
 
     /** Creates the edge without listeners. */
     ServedMember(BundleContext context, String name, Member member, Environment environment) {
@@ -126,8 +129,8 @@ final class ServedMember implements AutoCloseable {
             var unused = opened.ready()
                     .thenRun(() -> ready = context.registerService(
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
-            slowRequests = context.registerService(SlowRequests.class, opened.slowRequests(), properties);
-            channel = context.registerService(RpcChannel.class, opened.localChannel(), properties);
+            registrations.push(context.registerService(SlowRequests.class, opened.slowRequests(), properties));
+            registrations.push(context.registerService(RpcChannel.class, opened.localChannel(), properties));
         } catch (UncheckedIOException | IllegalArgumentException e) {
             LOG.atError()
                     .addMarker(MarkerFactory.getMarker("fatal"))
@@ -151,12 +154,7 @@ final class ServedMember implements AutoCloseable {
 
     @Override
     public void close() {
-        if (channel != null) {
-            channel.unregister();
-        }
-        if (slowRequests != null) {
-            slowRequests.unregister();
-        }
+        registrations.forEach(ServiceRegistration::unregister);
         settings.close();
         if (edge != null) {
             edge.close();

@@ -58,7 +58,7 @@ final class Calls {
                 new WatchService(member, new WatchTimes(Metrics.none(), () -> 0), FailPoints.NONE),
                 new LeaseService(member, random),
                 new ClusterService(member),
-                new MaintenanceService(member, Member.ETCD_VERSION),
+                new MaintenanceService(member),
                 new AuthService(member),
                 new HealthService(() -> true, recorder(EventLoop.class)),
                 new LockService(member, environment),

@@ -75,10 +75,10 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private final Map<String, CounterSeries> unaryByVersion = new ConcurrentHashMap<>();
     private final Map<String, CounterSeries> streamsByVersion = new ConcurrentHashMap<>();
     private final Set<Interceptor.Stream> leaderStreams = ConcurrentHashMap.newKeySet();
-    private final Cancellable[] monitor = new Cancellable[1];
     private final EventLoop loop;
     private final Duration electionTimeout;
     private int leaderlessChecks;
+    private @Nullable Cancellable monitor;
 
     /** Completes when the member has joined its cluster. */
     private final CompletableFuture<Void> joined;
@@ -130,7 +130,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private void accept(
             MountedMethod mounted, RpcMethod.Unary method, RpcContext context, Bytes request, UnaryReply reply) {
         try {
-            var refusal = refusal(mounted, context, request);
+            var refusal = refusal(mounted, context, request, unaryByVersion, "unary");
             if (refusal != null) {
                 reply.fail(refusal);
             } else if (method.access() == Access.CHECKED_BY_METHOD) {
@@ -174,16 +174,6 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         }
     }
 
-    private @Nullable RpcException refusal(MountedMethod method, RpcContext context, Bytes request) {
-        if (!joinedAsVoter) {
-            var refusal = early(method.fullName(), request);
-            if (refusal != null) {
-                return refusal;
-            }
-        }
-        return refusal(context, unaryByVersion, "unary");
-    }
-
     /** Returns a call as the admission sees it, unless the handler passes it to the member itself. */
     private static Request request(MountedMethod method) {
         var name = method.fullName();
@@ -213,13 +203,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     }
 
     private @Nullable RpcException streamRefusal(MountedMethod method, RpcContext context) {
-        if (!joinedAsVoter) {
-            var refusal = early(method.fullName(), Bytes.EMPTY);
-            if (refusal != null) {
-                return refusal;
-            }
-        }
-        var refusal = refusal(context, streamsByVersion, "stream");
+        var refusal = refusal(method, context, Bytes.EMPTY, streamsByVersion, "stream");
         if (refusal != null || method.method().access() == Access.CHECKED_BY_METHOD) {
             return refusal;
         }
@@ -320,8 +304,8 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     public void close() {
         releaseEarlyCalls();
         loop.execute(() -> {
-            if (monitor[0] != null) {
-                monitor[0].cancel();
+            if (monitor != null) {
+                monitor.cancel();
             }
         });
     }
@@ -345,7 +329,12 @@ public final class MemberGate implements Interceptor, AutoCloseable {
                         && RangeRequest.decode(request).serializable());
     }
 
-    private @Nullable RpcException refusal(RpcContext context, Map<String, CounterSeries> counters, String type) {
+    private @Nullable RpcException refusal(
+            MountedMethod method, RpcContext context, Bytes request, Map<String, CounterSeries> counters, String type) {
+        var early = joinedAsVoter ? null : early(method.fullName(), request);
+        if (early != null) {
+            return early;
+        }
         Optional<String> given = context.metadata("client-api-version");
         String version = given.isPresent() && !given.get().isEmpty() ? given.get() : "unknown";
         // Bytes that are not valid text are decoded to the replacement character.
@@ -375,6 +364,6 @@ public final class MemberGate implements Interceptor, AutoCloseable {
                 stream.abort(RpcException.of(ErrorCode.NO_LEADER));
             }
         }
-        monitor[0] = loop.schedule(electionTimeout, this::watchLeader);
+        monitor = loop.schedule(electionTimeout, this::watchLeader);
     }
 }

@@ -80,21 +80,20 @@ final class HealthChecks {
     }
 
     private void checks(HttpExchange exchange, String type, List<MemberCheck> checks) {
-        var wanted = new LinkedHashMap<String, MemberCheck>();
-        checks.forEach(check -> wanted.put(check.id(), check));
-        var path = exchange.path();
         var prefix = "/" + type + "/";
-        if (path.startsWith(prefix)) {
-            var name = path.substring(prefix.length());
-            if (!wanted.containsKey(name)) {
-                exchange.text(404, "404 page not found\n");
-                return;
-            }
-            wanted.keySet().retainAll(List.of(name));
+        var only = exchange.path().startsWith(prefix) ? exchange.path().substring(prefix.length()) : null;
+        var wanted = checks.stream()
+                .filter(check -> only == null || check.id().equals(only))
+                .toList();
+        if (wanted.isEmpty()) {
+            HttpEndpoints.notFound(exchange);
+            return;
         }
-        wanted.keySet().removeAll(exchange.query().getOrDefault("exclude", List.of()));
+        var excluded = exchange.query().getOrDefault("exclude", List.of());
         var results = new LinkedHashMap<String, CompletableFuture<Optional<String>>>();
-        wanted.forEach((name, check) -> results.put(name, check.ask(member)));
+        wanted.stream()
+                .filter(check -> !excluded.contains(check.id()))
+                .forEach(check -> results.put(check.id(), check.ask(member)));
         var unused = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
                 .thenRun(() -> report(exchange, type, results));
     }

@@ -24,12 +24,9 @@ public final class HttpEndpoints {
 
     private final HealthChecks health;
     private final Pages pages;
-    private final @Nullable Profiles profiles;
-    private final PageMounts contributed;
     private final AccessRules rules;
-    private final boolean gatewayEnabled;
     private final Member member;
-    private final boolean usersFromCertificates;
+    private final Options options;
     private final Supplier<Gateway> newGateway;
 
     /** Created by its first request, because reading the descriptors takes longer than the rest of the start. */
@@ -59,13 +56,10 @@ public final class HttpEndpoints {
     public HttpEndpoints(
             Member member, Metrics metrics, Exposition exposition, Supplier<Gateway> newGateway, Options options) {
         this.health = new HealthChecks(member, metrics);
-        this.pages = new Pages(member, Member.ETCD_VERSION, exposition, metrics, options.scrapes());
-        this.profiles = options.profiles();
-        this.contributed = options.pages();
+        this.pages = new Pages(member, exposition, metrics, options.scrapes());
         this.rules = new AccessRules(options.cors(), options.hostWhitelist());
-        this.gatewayEnabled = options.gateway();
         this.member = member;
-        this.usersFromCertificates = options.usersFromCertificates();
+        this.options = options;
         this.newGateway = newGateway;
     }
 
@@ -86,14 +80,14 @@ public final class HttpEndpoints {
     /** Routes a request to the endpoints for clients: all of them. */
     public HttpBody forClients(HttpExchange exchange) {
         var path = exchange.path();
-        var pages = contributed.find(path);
+        var pages = options.pages().find(path);
         if (pages != null) {
             // without the headers that allow pages of other origins to read the answer
             return rules.refusesHost(exchange)
                     ? HttpBody.IGNORED
                     : HttpRouter.of(pages).open(exchange);
         }
-        boolean forGateway = gatewayEnabled && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
+        boolean forGateway = options.gateway() && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
         if (!forGateway) {
             return whole(exchange, request -> {
                 if (!rules.answered(request) && !request.redirectToCleanPath()) {
@@ -118,7 +112,7 @@ public final class HttpEndpoints {
      * not be made as that user.
      */
     private boolean refusesCertificate(HttpExchange exchange) {
-        boolean named = usersFromCertificates
+        boolean named = options.usersFromCertificates()
                 && member.users().auth().isEnabled()
                 && exchange.session().flatMap(CertificateNames::commonName).isPresent();
         if (named) {
@@ -130,6 +124,7 @@ public final class HttpEndpoints {
     }
 
     private void page(HttpExchange exchange) {
+        var profiles = options.profiles();
         if (profiles != null && Profiles.serves(exchange.path())) {
             get(exchange, profiles::serve);
             return;
@@ -156,7 +151,7 @@ public final class HttpEndpoints {
         }
     }
 
-    private static void notFound(HttpExchange exchange) {
+    static void notFound(HttpExchange exchange) {
         exchange.text(404, "404 page not found\n");
     }
 
@@ -175,11 +170,9 @@ public final class HttpEndpoints {
     }
 
     private synchronized Gateway gateway() {
-        var made = gateway;
-        if (made == null) {
-            made = newGateway.get();
-            gateway = made;
+        if (gateway == null) {
+            gateway = newGateway.get();
         }
-        return made;
+        return gateway;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.endpoints;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -34,13 +35,10 @@ public final class PageMounts {
      */
     @Nullable
     WebPages find(String path) {
-        Mount best = null;
-        for (var mount : mounts) {
-            if (mount.serves(path)
-                    && (best == null || mount.path().length() > best.path().length())) {
-                best = mount;
-            }
-        }
-        return best == null ? null : best.pages();
+        return mounts.stream()
+                .filter(mount -> mount.serves(path))
+                .max(Comparator.comparingInt(mount -> mount.path().length()))
+                .map(Mount::pages)
+                .orElse(null);
     }
 }

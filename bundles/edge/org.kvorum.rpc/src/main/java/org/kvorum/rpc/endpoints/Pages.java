@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Exposition;
@@ -21,7 +23,6 @@ final class Pages {
     private static final String FILE_LIMIT = "process_max_fds ";
 
     private final Member member;
-    private final String version;
     private final Exposition exposition;
     private final Metrics metrics;
     private final Executor loop;
@@ -29,16 +30,15 @@ final class Pages {
     private final AtomicInteger scrapesInFlight = new AtomicInteger();
     private String shownVersion = "";
 
-    Pages(Member member, String version, Exposition exposition, Metrics metrics, Executor loop) {
+    Pages(Member member, Exposition exposition, Metrics metrics, Executor loop) {
         this.member = member;
         this.loop = loop;
-        this.version = version;
         this.exposition = exposition;
         this.metrics = metrics;
         metrics.gauge(
                 "etcd_server_version",
                 "Which version is running. 1 for 'server_version' label with current version.",
-                List.of("server_version", version),
+                List.of("server_version", Member.ETCD_VERSION),
                 () -> 1);
         metrics.gauge(
                 "etcd_server_is_learner",
@@ -62,7 +62,7 @@ final class Pages {
         exchange.answer(
                 200,
                 "application/json",
-                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(version) + ",\"etcdcluster\":"
+                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(Member.ETCD_VERSION) + ",\"etcdcluster\":"
                         + JsonString.quote(status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
                         + ",\"storage\":"
                         + JsonString.quote(status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
@@ -137,14 +137,11 @@ final class Pages {
     private void variables(HttpExchange exchange, String fileLimit) {
         var status = member.status();
         var runtime = Runtime.getRuntime();
-        var command = new StringBuilder();
         var info = ProcessHandle.current().info();
-        info.command().ifPresent(program -> command.append(JsonString.quote(program)));
-        info.arguments().ifPresent(arguments -> {
-            for (var argument : arguments) {
-                command.append(',').append(JsonString.quote(argument));
-            }
-        });
+        var command = Stream.concat(
+                        info.command().stream(), info.arguments().stream().flatMap(Stream::of))
+                .map(JsonString::quote)
+                .collect(Collectors.joining(","));
         var raft = "{\"id\":" + JsonString.quote(Long.toHexString(status.memberId())) + ",\"term\":" + status.term()
                 + ",\"commit\":" + status.committedIndex() + ",\"lead\":"
                 + JsonString.quote(Long.toHexString(status.leader())) + ",\"raftState\":"

@@ -32,15 +32,11 @@ final class GatewayRoutes {
     }
 
     private static MethodDescriptor descriptor(String fullName) {
-        int slash = fullName.indexOf('/');
-        var serviceName = fullName.substring(0, slash);
-        for (var file : FILES) {
-            for (var service : file.getServices()) {
-                if (service.getFullName().equals(serviceName)) {
-                    return service.findMethodByName(fullName.substring(slash + 1));
-                }
-            }
-        }
-        throw new IllegalStateException("no service " + serviceName);
+        return FILES.stream()
+                .flatMap(file -> file.getServices().stream())
+                .flatMap(service -> service.getMethods().stream())
+                .filter(method -> method.getFullName().equals(fullName.replace('/', '.')))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
@@ -15,7 +18,6 @@ import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -35,21 +37,12 @@ import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
 import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
 
 /** {@code etcdserverpb.Auth}. Passwords are hashed here and never reach the log. */
-public final class AuthService implements RpcService {
+public final class AuthService extends MemberService {
     private static final int NAME_BYTES = 32;
-
-    private final Member member;
-    private final Headers headers;
 
     /** Creates the service. */
     public AuthService(Member member) {
-        this.member = member;
-        this.headers = new Headers(member);
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.Auth";
+        super("etcdserverpb.Auth", member);
     }
 
     @Override
@@ -61,14 +54,14 @@ public final class AuthService implements RpcService {
                 change(Method.AUTH_DISABLE),
                 Calls.passed(Method.USER_ADD, this::addUser),
                 Calls.passed(Method.USER_GET, this::user),
-                Calls.admitted(Method.USER_LIST, this::users),
+                list(Method.USER_LIST, AuthUserListResponse.USERS_FIELD_NUMBER, AuthStore::users),
                 change(Method.USER_DELETE),
                 Calls.passed(Method.USER_CHANGE_PASSWORD, this::changePassword),
                 change(Method.USER_GRANT_ROLE),
                 change(Method.USER_REVOKE_ROLE),
                 change(Method.ROLE_ADD),
                 Calls.passed(Method.ROLE_GET, this::role),
-                Calls.admitted(Method.ROLE_LIST, this::roles),
+                list(Method.ROLE_LIST, AuthRoleListResponse.ROLES_FIELD_NUMBER, AuthStore::roles),
                 change(Method.ROLE_DELETE),
                 change(Method.ROLE_GRANT_PERMISSION),
                 change(Method.ROLE_REVOKE_PERMISSION));
@@ -78,12 +71,9 @@ public final class AuthService implements RpcService {
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.linearizableRead(), reply, read -> begin().bool(
-                        AuthStatusResponse.ENABLED_FIELD_NUMBER,
-                        member.users().auth().isEnabled())
-                .varint(
-                        AuthStatusResponse.AUTHREVISION_FIELD_NUMBER,
-                        member.users().auth().revision())
+        Calls.answer(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
+                .bool(AuthStatusResponse.ENABLED_FIELD_NUMBER, auth().isEnabled())
+                .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, auth().revision())
                 .toBytes());
     }
 
@@ -95,7 +85,8 @@ public final class AuthService implements RpcService {
                                 WireReader.findText(AuthenticateRequest.PASSWORD_FIELD_NUMBER, message),
                                 context.caller()),
                 reply,
-                token -> begin().string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token)
+                token -> begin(2 * NAME_BYTES)
+                        .string(AuthenticateResponse.TOKEN_FIELD_NUMBER, token)
                         .toBytes());
     }
 
@@ -159,76 +150,59 @@ public final class AuthService implements RpcService {
                 context,
                 reply,
                 () -> names(
-                        AuthUserGetResponse.ROLES_FIELD_NUMBER,
-                        found(member.users().auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
-    }
-
-    private void users(RpcContext context, Bytes message, UnaryReply reply) {
-        WireReader.check(message);
-        read(
-                reply,
-                () -> names(
-                        AuthUserListResponse.USERS_FIELD_NUMBER,
-                        member.users().auth().users()));
+                        AuthUserGetResponse.ROLES_FIELD_NUMBER, found(auth().rolesOf(name), ErrorCode.USER_NOT_FOUND)));
     }
 
     /** Every user may see the permissions of its own roles. */
     private void role(RpcContext context, Bytes message, UnaryReply reply) {
         var name = WireReader.findText(AuthRoleGetRequest.ROLE_FIELD_NUMBER, message);
-        Predicate<Caller> own = caller -> member.users()
-                .auth()
-                .rolesOf(caller.username())
-                .orElse(List.of())
-                .contains(name);
+        Predicate<Caller> own =
+                caller -> auth().rolesOf(caller.username()).orElse(List.of()).contains(name);
         read(Method.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
-            var out = begin();
-            found(member.users().auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
+            var out = begin(2 * NAME_BYTES);
+            found(auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
                     .forEach(permission -> out.message(AuthRoleGetResponse.PERM_FIELD_NUMBER, permission::writeTo));
             return out;
         });
     }
 
-    private void roles(RpcContext context, Bytes message, UnaryReply reply) {
-        WireReader.check(message);
-        read(
-                reply,
-                () -> names(
-                        AuthRoleListResponse.ROLES_FIELD_NUMBER,
-                        member.users().auth().roles()));
-    }
-
-    @FunctionalInterface
-    private interface Answer {
-        WireWriter write();
-    }
-
-    private void read(UnaryReply reply, Answer answer) {
-        Calls.answer(member.linearizableRead(), reply, read -> answer.write().toBytes());
+    /** Returns a method that answers with names in the field. */
+    private RpcMethod list(Method method, int field, Function<AuthStore, List<String>> names) {
+        return Calls.admitted(method, (context, message, reply) -> {
+            WireReader.check(message);
+            Calls.answer(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
+                    .toBytes());
+        });
     }
 
     /** Answers a request for root, or for the user whose own data it asks for. */
     private void read(
-            Method method, String text, Predicate<Caller> own, RpcContext context, UnaryReply reply, Answer answer) {
+            Method method,
+            String text,
+            Predicate<Caller> own,
+            RpcContext context,
+            UnaryReply reply,
+            Supplier<WireWriter> answer) {
         var caller = context.caller();
         var admitted = member.linearizableRead()
                 .thenCompose(read -> member.admit(
                         Request.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
                         caller,
-                        () -> CompletableFuture.completedFuture(answer.write())));
+                        () -> CompletableFuture.completedFuture(answer.get())));
         Calls.answer(admitted, reply, WireWriter::toBytes);
     }
 
     private WireWriter names(int field, List<String> names) {
-        var out = headers.begin(member.keys().store().revision(), names.size() * NAME_BYTES);
+        var out = begin(names.size() * NAME_BYTES);
         names.forEach(name -> out.bytesPresent(field, Bytes.utf8(name)));
         return out;
     }
 
-    private static <T> T found(Optional<T> value, ErrorCode missing) {
-        return value.orElseThrow(() -> new RequestException(missing));
+    private AuthStore auth() {
+        return member.users().auth();
     }
 
-    private WireWriter begin() {
-        return headers.begin(member.keys().store().revision(), 2 * NAME_BYTES);
+    private static <T> T found(Optional<T> value, ErrorCode missing) {
+        return value.orElseThrow(() -> new RequestException(missing));
     }
 }

@@ -2,7 +2,6 @@
 package org.kvorum.rpc.service;
 
 import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
 import static org.kvorum.proto.etcdserverpb.Member.CLIENTURLS_FIELD_NUMBER;
 import static org.kvorum.proto.etcdserverpb.Member.ID_FIELD_NUMBER;
 import static org.kvorum.proto.etcdserverpb.Member.ISLEARNER_FIELD_NUMBER;
@@ -13,14 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Method;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -35,23 +34,15 @@ import org.kvorum.proto.etcdserverpb.MemberRemoveRequest;
 import org.kvorum.proto.etcdserverpb.MemberRemoveResponse;
 import org.kvorum.proto.etcdserverpb.MemberUpdateRequest;
 import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
+import org.kvorum.text.Url;
 
 /** {@code etcdserverpb.Cluster}. The headers of this service contain no revision. */
-public final class ClusterService implements RpcService {
+public final class ClusterService extends MemberService {
     private static final int MEMBER_BYTES = 160;
-
-    private final Member member;
-    private final Headers headers;
 
     /** Creates the service. */
     public ClusterService(Member member) {
-        this.member = member;
-        this.headers = new Headers(member);
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.Cluster";
+        super("etcdserverpb.Cluster", member);
     }
 
     @Override
@@ -65,61 +56,39 @@ public final class ClusterService implements RpcService {
     }
 
     private void add(RpcContext context, Bytes message, UnaryReply reply) {
-        var peerUrls = new ArrayList<String>();
-        boolean learner = false;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case BYTES + MemberAddRequest.PEERURLS_FIELD_NUMBER -> peerUrls.add(in.string());
-                case VARINT + MemberAddRequest.ISLEARNER_FIELD_NUMBER -> learner = in.bool();
-                default -> in.skip();
-            }
-        }
-        boolean asLearner = learner;
-        answer(
-                reply,
-                () -> member.cluster().addMember(MemberUrls.normalized(peerUrls), asLearner, context.caller()),
-                change -> {
-                    var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
-                    change.member()
-                            .ifPresent(added ->
-                                    out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
-                    return members(out, MemberAddResponse.MEMBERS_FIELD_NUMBER, change.members());
-                });
+        var peerUrls = urls(MemberAddRequest.PEERURLS_FIELD_NUMBER, message);
+        boolean learner = WireReader.findNumber(MemberAddRequest.ISLEARNER_FIELD_NUMBER, message) != 0;
+        Calls.answer(member.cluster().addMember(peerUrls, learner, context.caller()), reply, change -> {
+            var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
+            change.member()
+                    .ifPresent(added -> out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
+            return members(out, MemberAddResponse.MEMBERS_FIELD_NUMBER, change.members());
+        });
     }
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberRemoveRequest.ID_FIELD_NUMBER, message);
-        answer(
+        Calls.answer(
+                member.cluster().removeMember(id, context.caller()),
                 reply,
-                () -> member.cluster().removeMember(id, context.caller()),
                 members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
     }
 
     /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
     private void update(RpcContext context, Bytes message, UnaryReply reply) {
-        long id = 0;
-        var peerUrls = new ArrayList<String>();
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + MemberUpdateRequest.ID_FIELD_NUMBER -> id = in.varint();
-                case BYTES + MemberUpdateRequest.PEERURLS_FIELD_NUMBER -> peerUrls.add(in.string());
-                default -> in.skip();
-            }
-        }
-        long changed = id;
-        answer(
+        var peerUrls = urls(MemberUpdateRequest.PEERURLS_FIELD_NUMBER, message);
+        long id = WireReader.findNumber(MemberUpdateRequest.ID_FIELD_NUMBER, message);
+        Calls.answer(
+                member.cluster().updateMember(id, peerUrls, context.caller()),
                 reply,
-                () -> member.cluster().updateMember(changed, MemberUrls.normalized(peerUrls), context.caller()),
                 members(MemberUpdateResponse.MEMBERS_FIELD_NUMBER));
     }
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberPromoteRequest.ID_FIELD_NUMBER, message);
-        answer(
+        Calls.answer(
+                member.cluster().promoteMember(id, context.caller()),
                 reply,
-                () -> member.cluster().promoteMember(id, context.caller()),
                 members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
     }
 
@@ -134,21 +103,29 @@ public final class ClusterService implements RpcService {
         });
     }
 
-    /** Starts a change of the membership. */
-    @FunctionalInterface
-    private interface Change {
-        CompletableFuture<MemberChange> begin();
-    }
-
-    private static void answer(UnaryReply reply, Change change, Function<MemberChange, Bytes> encoder) {
-        CompletableFuture<MemberChange> result;
-        try {
-            result = change.begin();
-        } catch (RuntimeException e) {
-            reply.fail(RpcException.of(e));
-            return;
+    /**
+     * Returns the URLs in a field, in the form and the order in which they are stored.
+     *
+     * @throws RequestException if there are none, or if one is invalid by the rules of etcd
+     */
+    private static List<String> urls(int field, Bytes message) {
+        var given = new ArrayList<String>();
+        var in = new WireReader(message);
+        while (in.next()) {
+            if (in.tag() == BYTES + field) {
+                given.add(in.string());
+            } else {
+                in.skip();
+            }
         }
-        Calls.answer(result, reply, encoder);
+        if (given.isEmpty()) {
+            throw new RequestException(ErrorCode.MEMBER_BAD_URLS);
+        }
+        try {
+            return given.stream().map(url -> Url.ofMember(url).text()).sorted().toList();
+        } catch (IllegalArgumentException e) {
+            throw new RequestException(ErrorCode.MEMBER_BAD_URLS);
+        }
     }
 
     private Function<MemberChange, Bytes> members(int field) {

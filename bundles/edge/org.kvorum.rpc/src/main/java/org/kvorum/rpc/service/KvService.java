@@ -17,7 +17,6 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.CompactionRequest;
@@ -27,10 +26,8 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
 
 /** {@code etcdserverpb.KV}. */
-public final class KvService implements RpcService {
-    private final Member member;
+public final class KvService extends MemberService {
     private final MemberKeys keys;
-    private final Headers headers;
     private final Responses responses;
     private final LongResponses longResponses;
     private final RequestChecks checks;
@@ -39,19 +36,13 @@ public final class KvService implements RpcService {
 
     /** Creates the service. */
     public KvService(Member member, int txnOpsMax, long requestBytesMax, FailPoints failPoints) {
+        super("etcdserverpb.KV", member);
         this.failPoints = failPoints;
-        this.member = member;
         this.keys = member.keys();
-        this.headers = new Headers(member);
         this.responses = new Responses(headers);
         this.longResponses = new LongResponses(headers);
         this.checks = new RequestChecks(txnOpsMax);
         this.requestBytesMax = requestBytesMax;
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.KV";
     }
 
     @Override

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import static org.kvorum.bytes.WireReader.VARINT;
-
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -20,7 +18,6 @@ import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -37,23 +34,15 @@ import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.sockets.Defects;
 
 /** {@code etcdserverpb.Lease}. */
-public final class LeaseService implements RpcService {
+public final class LeaseService extends MemberService {
     private static final int LEASE_BYTES = 16;
 
-    private final Member member;
-    private final Headers headers;
     private final RandomGenerator random;
 
     /** Creates the service. {@code random} provides the ids that clients do not choose themselves. */
     public LeaseService(Member member, RandomGenerator random) {
-        this.member = member;
-        this.headers = new Headers(member);
+        super("etcdserverpb.Lease", member);
         this.random = random;
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.Lease";
     }
 
     @Override
@@ -61,10 +50,7 @@ public final class LeaseService implements RpcService {
         return List.of(
                 Calls.passed(Method.LEASE_GRANT, this::grant),
                 Calls.passed(Method.LEASE_REVOKE, this::revoke),
-                new RpcMethod.Bidirectional(
-                        Method.LEASE_KEEP_ALIVE.name(),
-                        Access.CHECKED_BY_METHOD,
-                        (context, responses) -> new KeepAlive(context, responses)),
+                new RpcMethod.Bidirectional(Method.LEASE_KEEP_ALIVE.name(), Access.CHECKED_BY_METHOD, KeepAlive::new),
                 Calls.passed(Method.LEASE_TIME_TO_LIVE, this::timeToLive),
                 Calls.passed(Method.LEASE_LEASES, this::leases));
     }
@@ -93,18 +79,10 @@ public final class LeaseService implements RpcService {
     }
 
     private void timeToLive(RpcContext context, Bytes message, UnaryReply reply) {
-        long id = 0;
-        boolean keys = false;
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + LeaseTimeToLiveRequest.ID_FIELD_NUMBER -> id = in.varint();
-                case VARINT + LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER -> keys = in.bool();
-                default -> in.skip();
-            }
-        }
+        long id = WireReader.findNumber(LeaseTimeToLiveRequest.ID_FIELD_NUMBER, message);
+        boolean keys = WireReader.findNumber(LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER, message) != 0;
         Calls.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
-            var out = headers.begin(member.keys().store().revision(), 4 * LEASE_BYTES)
+            var out = begin(4 * LEASE_BYTES)
                     .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
                     .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
                     .varint(LeaseTimeToLiveResponse.GRANTEDTTL_FIELD_NUMBER, lease.grantedTtlSeconds());
@@ -116,7 +94,7 @@ public final class LeaseService implements RpcService {
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         Calls.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
-            var out = headers.begin(member.keys().store().revision(), ids.size() * LEASE_BYTES);
+            var out = begin(ids.size() * LEASE_BYTES);
             for (long id : ids) {
                 out.message(
                         LeaseLeasesResponse.LEASES_FIELD_NUMBER,
@@ -158,8 +136,7 @@ public final class LeaseService implements RpcService {
             try {
                 id = WireReader.findNumber(LeaseKeepAliveRequest.ID_FIELD_NUMBER, request);
             } catch (RuntimeException e) {
-                end();
-                responses.fail(RpcException.of(e));
+                fail(e);
                 return;
             }
             RpcException refusal = null;
@@ -173,8 +150,7 @@ public final class LeaseService implements RpcService {
                 }
             }
             if (refusal != null) {
-                end();
-                responses.fail(refusal);
+                fail(refusal);
                 return;
             }
             renewAll();
@@ -202,13 +178,14 @@ public final class LeaseService implements RpcService {
         }
 
         @Override
-        public void cancelled() {
-            end();
-        }
-
-        private synchronized void end() {
+        public synchronized void cancelled() {
             over = true;
             waiting.clear();
+        }
+
+        private void fail(Throwable failure) {
+            cancelled();
+            responses.fail(RpcException.of(failure));
         }
 
         /**
@@ -249,8 +226,7 @@ public final class LeaseService implements RpcService {
 
         private void renewed(long id, long revision, @Nullable Long ttl, @Nullable Throwable failure) {
             if (failure != null && !isMissing(failure)) {
-                end();
-                responses.fail(RpcException.of(failure));
+                fail(failure);
                 return;
             }
             responses.send(headers.begin(revision, 2 * LEASE_BYTES)

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
-
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Access;
@@ -17,7 +14,6 @@ import org.kvorum.api.member.Request;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
@@ -34,26 +30,15 @@ import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
 
 /** {@code etcdserverpb.Maintenance}. */
-public final class MaintenanceService implements RpcService {
+public final class MaintenanceService extends MemberService {
     private static final int STATUS_BYTES = 256;
     private static final int ALARM_BYTES = 20;
     private static final int GET = 0;
     private static final int DEACTIVATE = 2;
 
-    private final Member member;
-    private final Headers headers;
-    private final String version;
-
-    /** Creates the service. {@code version} is the etcd version that it reports. */
-    public MaintenanceService(Member member, String version) {
-        this.member = member;
-        this.headers = new Headers(member);
-        this.version = version;
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.Maintenance";
+    /** Creates the service. */
+    public MaintenanceService(Member member) {
+        super("etcdserverpb.Maintenance", member);
     }
 
     @Override
@@ -101,16 +86,8 @@ public final class MaintenanceService implements RpcService {
     }
 
     private void downgrade(RpcContext context, Bytes message, UnaryReply reply) {
-        int action = 0;
-        String target = "";
-        var in = new WireReader(message);
-        while (in.next()) {
-            switch (in.tag()) {
-                case VARINT + DowngradeRequest.ACTION_FIELD_NUMBER -> action = in.int32();
-                case BYTES + DowngradeRequest.VERSION_FIELD_NUMBER -> target = in.string();
-                default -> in.skip();
-            }
-        }
+        var target = WireReader.findText(DowngradeRequest.VERSION_FIELD_NUMBER, message);
+        int action = (int) WireReader.findNumber(DowngradeRequest.ACTION_FIELD_NUMBER, message);
         var actions = DowngradeAction.values();
         if (action < 0 || actions.length <= action) {
             reply.fail(RpcException.of(ErrorCode.UNKNOWN_METHOD));
@@ -119,8 +96,7 @@ public final class MaintenanceService implements RpcService {
         Calls.answer(
                 member.maintenance().downgrade(actions[action], target, context.caller()),
                 reply,
-                clusterVersion -> headers.begin(
-                                member.keys().store().revision(), 2 * clusterVersion.length() + ALARM_BYTES)
+                clusterVersion -> begin(2 * clusterVersion.length() + ALARM_BYTES)
                         .string(DowngradeResponse.VERSION_FIELD_NUMBER, majorMinor(clusterVersion))
                         .toBytes());
     }
@@ -144,7 +120,7 @@ public final class MaintenanceService implements RpcService {
         WireReader.check(message);
         var status = member.status();
         var out = headers.begin(status.revision(), STATUS_BYTES)
-                .string(StatusResponse.VERSION_FIELD_NUMBER, version)
+                .string(StatusResponse.VERSION_FIELD_NUMBER, Member.ETCD_VERSION)
                 .varint(StatusResponse.DBSIZE_FIELD_NUMBER, status.dbSizeBytes())
                 .varint(StatusResponse.LEADER_FIELD_NUMBER, status.leader())
                 .varint(StatusResponse.RAFTINDEX_FIELD_NUMBER, status.committedIndex())
@@ -191,8 +167,7 @@ public final class MaintenanceService implements RpcService {
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> headers.begin(
-                        member.keys().store().revision(), ALARM_BYTES)
+        Calls.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> begin(ALARM_BYTES)
                 .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
                 .toBytes());
     }

@@ -41,8 +41,9 @@ final class RangeStream implements RequestStream {
     private long sent;
     private long revision;
     private boolean cancelled;
-    private @Nullable RangeRequest whole;
-    private @Nullable RangeRequest waiting;
+
+    /** Reads the next chunk, when the transport has room for it. */
+    private @Nullable Runnable waiting;
 
     RangeStream(
             Member member,
@@ -93,28 +94,23 @@ final class RangeStream implements RequestStream {
 
     @Override
     public void ready() {
-        RangeRequest next;
+        Runnable next;
         synchronized (this) {
             next = waiting;
             waiting = null;
         }
         if (next != null) {
-            read(next);
+            next.run();
         }
     }
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
-        var unused = result.whenComplete(Defects.logged((read, failure) -> {
-            if (failure != null) {
-                out.fail(RpcException.of(failure));
-                return;
-            }
-            try {
-                chunk(request, KvService.rows(read));
-            } catch (RuntimeException e) {
-                out.fail(RpcException.of(e));
-            }
-        }));
+        var unused = result.thenAccept(read -> chunk(request, KvService.rows(read)))
+                .whenComplete(Defects.logged((sent, failure) -> {
+                    if (failure != null) {
+                        out.fail(RpcException.of(failure));
+                    }
+                }));
     }
 
     private void chunk(RangeRequest request, RangeResult.Rows rows) {
@@ -140,32 +136,21 @@ final class RangeStream implements RequestStream {
         chunkKeys = limited(request, chunkKeys);
         var last = KeyValue.decode(rows.kvs().get(rows.kvs().size() - 1)).key();
         long pinned = request.revision() > 0 ? request.revision() : revision;
-        proceed(part(request, last.concat(ZERO), pinned, true), request);
+        var next = part(request, last.concat(ZERO), pinned, true);
+        whenReady(() -> take(request, member.keys().range(next, context.caller())));
     }
 
-    private void proceed(RangeRequest part, RangeRequest whole) {
+    private void whenReady(Runnable read) {
         synchronized (this) {
             if (cancelled) {
                 return;
             }
-            this.whole = whole;
             // Set `waiting` before checking isReady(): a later call of ready() then finds the request.
-            waiting = part;
+            waiting = read;
         }
         if (out.isReady()) {
             ready();
         }
-    }
-
-    private void read(RangeRequest part) {
-        take(whole(), member.keys().range(part, context.caller()));
-    }
-
-    private synchronized RangeRequest whole() {
-        if (whole == null) {
-            throw new IllegalStateException("no request yet");
-        }
-        return whole;
     }
 
     private long limited(RangeRequest request, long keys) {

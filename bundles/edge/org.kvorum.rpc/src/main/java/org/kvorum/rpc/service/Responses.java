@@ -28,15 +28,15 @@ final class Responses {
 
     /** Returns a chunk of a stream that is not the last one. It contains only pairs. */
     static Bytes chunk(List<Bytes> pairs) {
-        var response = new WireWriter(size(pairs));
-        rows(response, pairs, false, 0);
-        var range = response.toBytesInPlace();
-        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytesInPlace();
+        return chunk(new WireWriter(size(pairs)), pairs, false, 0);
     }
 
     /** Returns the chunk that ends a stream. */
     Bytes lastChunk(long revision, List<Bytes> pairs, boolean more, long count) {
-        var response = headers.begin(revision, size(pairs));
+        return chunk(headers.begin(revision, size(pairs)), pairs, more, count);
+    }
+
+    private static Bytes chunk(WireWriter response, List<Bytes> pairs, boolean more, long count) {
         rows(response, pairs, more, count);
         var range = response.toBytesInPlace();
         return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytesInPlace();

@@ -75,15 +75,14 @@ final class SnapshotStream implements RequestStream {
 
     @Override
     public void cancelled() {
-        SnapshotImage abandoned;
         synchronized (this) {
             over = true;
-            abandoned = running ? null : image;
-            image = running ? image : null;
+            if (running) {
+                // The run closes the image that it reads.
+                return;
+            }
         }
-        if (abandoned != null) {
-            abandoned.close();
-        }
+        finish();
     }
 
     @Override
@@ -110,24 +109,26 @@ final class SnapshotStream implements RequestStream {
 
     /** Starts the next run, or lets the current one continue. */
     private void run() {
+        SnapshotImage source;
         synchronized (this) {
             wanted = true;
             if (running || over || image == null) {
                 return;
             }
+            source = image;
             running = true;
             wanted = false;
         }
         var unused = member.offload(() -> {
-            readOn();
+            readOn(source);
             return Boolean.TRUE;
         });
     }
 
-    private void readOn() {
+    private void readOn(SnapshotImage source) {
         boolean finished;
         try {
-            finished = sendRun();
+            finished = sendRun(source);
         } catch (RuntimeException e) {
             finish();
             out.fail(RpcException.of(e));
@@ -153,8 +154,7 @@ final class SnapshotStream implements RequestStream {
     }
 
     /** Sends chunks while there is room. Returns whether the database is complete. */
-    private boolean sendRun() {
-        var source = source();
+    private boolean sendRun(SnapshotImage source) {
         for (int i = 0; i < RUN_CHUNKS && 0 < remainingBytes; i++) {
             if (isOver() || !out.isReady()) {
                 return false;
@@ -162,13 +162,6 @@ final class SnapshotStream implements RequestStream {
             out.send(message(chunk(source)));
         }
         return remainingBytes == 0;
-    }
-
-    private synchronized SnapshotImage source() {
-        if (image == null) {
-            throw new IllegalStateException("nothing to read from");
-        }
-        return image;
     }
 
     private Bytes chunk(SnapshotImage source) {

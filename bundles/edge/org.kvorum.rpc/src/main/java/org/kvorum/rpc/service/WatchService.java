@@ -14,7 +14,6 @@ import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
@@ -23,24 +22,16 @@ import org.kvorum.bytes.WireFormatException;
 import org.kvorum.rpc.call.MemberGate;
 
 /** {@code etcdserverpb.Watch}. */
-public final class WatchService implements RpcService {
+public final class WatchService extends MemberService {
 
-    private final Member member;
     private final WatchTimes times;
-    private final Headers headers;
     private final FailPoints failPoints;
 
     /** Creates the service. */
     public WatchService(Member member, WatchTimes times, FailPoints failPoints) {
+        super("etcdserverpb.Watch", member);
         this.failPoints = failPoints;
         this.times = times;
-        this.member = member;
-        this.headers = new Headers(member);
-    }
-
-    @Override
-    public String name() {
-        return "etcdserverpb.Watch";
     }
 
     @Override

@@ -20,7 +20,7 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     private final long startNanos;
 
     GrpcCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
-        super(mounted, methods.interceptor(), call.memory(), call.certificateUser(), () -> address(call));
+        super(mounted, methods.interceptor, call.memory(), call.certificateUser(), () -> address(call));
         this.call = call;
         this.methods = methods;
         this.startNanos = methods.nanos();

@@ -18,8 +18,8 @@ import org.kvorum.http.call.Request;
  */
 public final class GrpcMethods implements CallHandler {
     private final Mounts mounts;
-    private final Interceptor interceptor;
-    private final LongAnswers longAnswers;
+    final Interceptor interceptor;
+    final LongAnswers longAnswers;
     private final Ticker ticker;
     private final Set<StreamCall> streams = ConcurrentHashMap.newKeySet();
 
@@ -48,14 +48,6 @@ public final class GrpcMethods implements CallHandler {
     /** Ends all streams with the error. */
     public void abortStreams(RpcException error) {
         streams.forEach(stream -> stream.abort(error));
-    }
-
-    Interceptor interceptor() {
-        return interceptor;
-    }
-
-    LongAnswers longAnswers() {
-        return longAnswers;
     }
 
     long nanos() {

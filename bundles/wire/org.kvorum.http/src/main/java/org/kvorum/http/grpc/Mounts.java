@@ -85,14 +85,10 @@ public final class Mounts {
     }
 
     private String put(String service, RpcMethod method) {
-        var fullName = fullName(service, method);
+        var fullName = service + "/" + method.name();
         var counters = new MethodMetrics(metrics, prefix, service, method.name(), type(method), timesCalls);
         methods.put(fullName, new MountedMethod(fullName, method, counters));
         return fullName;
-    }
-
-    private static String fullName(String service, RpcMethod method) {
-        return service + "/" + method.name();
     }
 
     /** Returns the method with the full name, {@code null} if there is none. */

@@ -178,26 +178,24 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
 
     @Override
     public void complete() {
-        answered();
-        synchronized (sending) {
-            if (!closed) {
-                closed = true;
-                counted.end();
-                call.end(StatusCode.OK, "");
-                handled(StatusCode.OK);
-            }
-        }
+        counted.end();
+        end(StatusCode.OK, "");
     }
 
     @Override
     public void fail(RpcException error) {
         logDefect(error);
-        answered();
+        end(error.code(), error.text());
+    }
+
+    private void end(StatusCode code, String text) {
+        largeRequest = null;
+        release();
         synchronized (sending) {
             if (!closed) {
                 closed = true;
-                call.end(error.code(), error.text());
-                handled(error.code());
+                call.end(code, text);
+                handled(code);
             }
         }
     }
@@ -207,11 +205,6 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     public void abort(RpcException error) {
         fail(error);
         over();
-    }
-
-    private void answered() {
-        largeRequest = null;
-        release();
     }
 
     private boolean isOver() {

@@ -111,7 +111,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
         if (response == null) {
             return;
         }
-        var answers = methods.longAnswers();
+        var answers = methods.longAnswers;
         long length = response.length();
         if (length > LongAnswers.WHOLE_BYTES_MAX || !answers.reserve(length)) {
             answers.stream(response, this);
@@ -153,7 +153,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
             answer(response.gather());
             return;
         }
-        var out = methods.longAnswers().output(call::part, call::isReady, this);
+        var out = methods.longAnswers.output(call::part, call::isReady, this);
         paced = out;
         call.readyBytes(READY_BYTES);
         int length = Math.toIntExact(response.length());

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.lock;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import org.kvorum.api.auth.Access;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.RpcService;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+
+/** What the services for locks and elections share: each call is a client of the member. */
+abstract class QueueService implements RpcService {
+    private final Member member;
+    private final Environment environment;
+
+    QueueService(Member member, Environment environment) {
+        this.member = member;
+        this.environment = environment;
+    }
+
+    final LocalClient client(RpcContext context) {
+        return new LocalClient(member, environment.random(), context);
+    }
+
+    /** Returns a unary method whose handler completes with the response. */
+    final RpcMethod unary(Method method, BiFunction<Bytes, LocalClient, CompletableFuture<Bytes>> handler) {
+        return new RpcMethod.Unary(method.name(), Access.CHECKED_BY_METHOD, (context, request, reply) -> {
+            CompletableFuture<Bytes> answer;
+            try {
+                answer = handler.apply(request, client(context));
+            } catch (WireFormatException e) {
+                throw RpcFailures.malformed(e);
+            }
+            var unused = answer.whenComplete((response, failure) -> {
+                if (failure == null) {
+                    reply.send(response);
+                } else {
+                    reply.fail(RpcFailures.of(failure));
+                }
+            });
+        });
+    }
+}
