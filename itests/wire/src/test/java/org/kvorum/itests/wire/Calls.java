@@ -22,6 +22,7 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -82,7 +83,7 @@ final class Calls {
                         : ((RpcMethod.Bidirectional) method).handler();
                 handler.open(context, recorder(ResponseStream.class)).next(request);
             }
-        } catch (RpcException e) {
+        } catch (RpcException | RequestException e) {
             record.add(e.toString());
         }
         if (record.stream().anyMatch(call -> call.contains("error unmarshalling request"))) {
