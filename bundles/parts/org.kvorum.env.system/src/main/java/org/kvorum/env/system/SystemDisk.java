@@ -33,9 +33,10 @@ final class SystemDisk implements Disk {
     private static final FileAttribute<?>[] NOT_POSIX = {};
 
     /**
-     * The held locks by the identity of their file, which does not change when the file is renamed. Guarded by itself.
+     * The held locks, each as the handles to close when it is released. The key is the identity of the file, which does
+     * not change when the file is renamed. Guarded by itself.
      */
-    private final Map<Object, Lock> locks = new HashMap<>();
+    private final Map<Object, List<FileChannel>> locks = new HashMap<>();
 
     @Override
     public boolean exists(Path path) {
@@ -121,16 +122,16 @@ final class SystemDisk implements Disk {
                 throw e;
             }
             var identity = identity(file);
-            var lock = new Lock(channel);
-            locks.put(identity, lock);
-            return () -> unlock(identity, lock);
+            var handles = new ArrayList<>(List.of(channel));
+            locks.put(identity, handles);
+            return () -> unlock(identity, handles);
         }
     }
 
-    private void unlock(Object identity, Lock lock) throws IOException {
+    private void unlock(Object identity, List<FileChannel> handles) throws IOException {
         synchronized (locks) {
-            if (locks.remove(identity, lock)) {
-                for (var channel : lock.channels) {
+            if (locks.remove(identity, handles)) {
+                for (var channel : handles) {
                     channel.close();
                 }
             }
@@ -140,11 +141,11 @@ final class SystemDisk implements Disk {
     /** Closes a handle, or keeps it until the file is no longer locked. */
     void close(Object identity, FileChannel channel) throws IOException {
         synchronized (locks) {
-            var lock = locks.get(identity);
-            if (lock == null) {
+            var handles = locks.get(identity);
+            if (handles == null) {
                 channel.close();
-            } else if (!lock.channels.contains(channel)) {
-                lock.channels.add(channel);
+            } else if (!handles.contains(channel)) {
+                handles.add(channel);
             }
         }
     }
@@ -170,14 +171,5 @@ final class SystemDisk implements Disk {
     private static Object identity(Path file) throws IOException {
         var key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath() : key;
-    }
-
-    /** A lock and the file handles to close when it is released. */
-    private static final class Lock {
-        final List<FileChannel> channels = new ArrayList<>();
-
-        Lock(FileChannel own) {
-            channels.add(own);
-        }
     }
 }

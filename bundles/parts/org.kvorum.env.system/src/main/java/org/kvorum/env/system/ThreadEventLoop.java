@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Ticker;
-import org.kvorum.env.system.TimerHeap.Timer;
+import org.kvorum.env.system.TimerQueue.Timer;
 
 /**
  * An event loop with its own thread.
@@ -22,7 +22,7 @@ final class ThreadEventLoop implements EventLoop {
     private static final long DELAY_NANOS_MAX = Long.MAX_VALUE / 4;
 
     private final AtomicReference<@Nullable Node> tail = new AtomicReference<>();
-    private final TimerHeap timers = new TimerHeap();
+    private final TimerQueue timers = new TimerQueue();
     private final Ticker ticker;
     private final Consumer<Throwable> failure;
     private final Thread thread;

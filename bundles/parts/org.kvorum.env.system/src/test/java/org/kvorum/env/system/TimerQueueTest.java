@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.kvorum.env.system.TimerHeap.Timer;
+import org.kvorum.env.system.TimerQueue.Timer;
 
-final class TimerHeapTest {
+final class TimerQueueTest {
     @Test
     void agreesWithASortedListUnderRandomUse() {
         for (long seed = 0; seed < 200; seed++) {
             var random = new Random(seed);
-            var heap = new TimerHeap();
+            var queue = new TimerQueue();
             List<Timer> sorted = new ArrayList<>();
             // Near the overflow of the clock, because System.nanoTime may start at any value.
             long now = Long.MAX_VALUE - 50;
@@ -22,7 +22,7 @@ final class TimerHeapTest {
                 switch (random.nextInt(4)) {
                     case 0, 1 -> {
                         var timer = new Timer(now + random.nextInt(40), () -> {});
-                        heap.add(timer);
+                        queue.add(timer);
                         int place = sorted.size();
                         while (place > 0 && sorted.get(place - 1).deadlineNanos - timer.deadlineNanos > 0) {
                             place--;
@@ -32,20 +32,34 @@ final class TimerHeapTest {
                     case 2 -> {
                         if (!sorted.isEmpty()) {
                             var victim = sorted.remove(random.nextInt(sorted.size()));
-                            heap.remove(victim);
-                            heap.remove(victim);
+                            queue.remove(victim);
+                            queue.remove(victim);
                         }
                     }
                     default -> {
                         now += random.nextInt(20);
                         var due = sorted.isEmpty() || sorted.get(0).deadlineNanos - now > 0 ? null : sorted.remove(0);
-                        assertThat(heap.poll(now))
+                        assertThat(queue.poll(now))
                                 .as("seed %d step %d", seed, step)
                                 .isSameAs(due);
                     }
                 }
-                assertThat(heap.isEmpty()).isEqualTo(sorted.isEmpty());
+                assertThat(queue.isEmpty()).isEqualTo(sorted.isEmpty());
             }
         }
+    }
+
+    @Test
+    void aTimerThatIsCancelledBeforeItArrivesNeverRuns() {
+        var queue = new TimerQueue();
+        var other = new Timer(1, () -> {});
+        var cancelled = new Timer(1, () -> {});
+        queue.add(other);
+
+        queue.remove(cancelled);
+        queue.add(cancelled);
+
+        assertThat(queue.poll(1)).isSameAs(other);
+        assertThat(queue.poll(1)).isNull();
     }
 }
