@@ -3,17 +3,18 @@ package org.kvorum.metrics;
 
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.telemetry.MetricFamily;
+import org.kvorum.api.telemetry.Sample;
 
 /**
  * All series of one name.
@@ -26,7 +27,7 @@ final class Family<S extends Series> {
     private final String type;
     private final Class<S> kind;
     private final String[] labelNames;
-    private final int[] order;
+
     private final Supplier<S> newSeries;
 
     /** By the given label values, for callers. */
@@ -41,12 +42,7 @@ final class Family<S extends Series> {
         this.type = type;
         this.kind = kind;
         this.newSeries = newSeries;
-        this.order = IntStream.range(0, labelNames.length)
-                .boxed()
-                .sorted(Comparator.comparing(i -> labelNames[i]))
-                .mapToInt(Integer::intValue)
-                .toArray();
-        this.labelNames = sorted(labelNames);
+        this.labelNames = labelNames.clone();
         if (labelNames.length == 0) {
             // A series without labels is shown even before its first value.
             var unused = with();
@@ -79,14 +75,12 @@ final class Family<S extends Series> {
             return;
         }
         page.family(name, help, type);
-        shown.forEach((labels, each) -> each.series().writeTo(page, name, labels));
+        shown.forEach((labels, each) -> page.sample(name, labels, each.sample()));
     }
 
     /** Returns the current values of the family, or empty if it has no series. */
     Optional<MetricFamily> snapshot() {
-        var samples = shown.values().stream()
-                .map(each -> each.series().sample(each.labels()))
-                .toList();
+        var samples = shown.values().stream().map(Shown::sample).toList();
         return samples.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new MetricFamily(
@@ -94,38 +88,28 @@ final class Family<S extends Series> {
     }
 
     private void show(S series, String[] labelValues) {
-        var text = text(labelValues);
-        var values = sorted(labelValues);
-        var labels = new LinkedHashMap<String, String>();
-        for (int i = 0; i < labelNames.length; i++) {
-            labels.put(labelNames[i], values[i]);
+        if (labelValues.length != labelNames.length) {
+            throw new IllegalArgumentException(
+                    name + " has the labels " + new TreeSet<>(List.of(labelNames)) + ", not as many as given");
         }
-        shown.put(text, new Shown(Collections.unmodifiableMap(labels), series));
+        var labels = new TreeMap<String, String>();
+        for (int i = 0; i < labelNames.length; i++) {
+            labels.put(labelNames[i], labelValues[i]);
+        }
+        shown.put(PageWriter.labels(labels), new Shown(Collections.unmodifiableMap(labels), series));
     }
 
     /** A series and its labels. */
-    private record Shown(Map<String, String> labels, Series series) {}
+    private record Shown(Map<String, String> labels, Series series) {
+        Sample sample() {
+            return series.sample(labels);
+        }
+    }
 
     private S create(Key key) {
         var series = newSeries.get();
         show(series, key.values);
         return series;
-    }
-
-    private String text(String[] labelValues) {
-        if (labelValues.length != labelNames.length) {
-            throw new IllegalArgumentException(
-                    name + " has the labels " + Arrays.toString(labelNames) + ", not as many as given");
-        }
-        return PageWriter.labels(labelNames, sorted(labelValues));
-    }
-
-    private String[] sorted(String[] given) {
-        var sorted = new String[order.length];
-        for (int i = 0; i < sorted.length; i++) {
-            sorted[i] = given[order[i]];
-        }
-        return sorted;
     }
 
     private static final class Key {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.metrics;
 
+import java.util.Map;
+import java.util.StringJoiner;
+import org.kvorum.api.telemetry.Sample;
 import org.kvorum.bytes.Bytes;
 
 /** Writes a page in Prometheus' text format, version 0.0.4. */
@@ -10,13 +13,26 @@ final class PageWriter {
     private final StringBuilder out = new StringBuilder();
 
     void family(String name, String help, String type) {
-        out.append("# HELP ").append(name).append(' ');
-        escape(help, false);
+        out.append("# HELP ").append(name).append(' ').append(escaped(help));
         out.append("\n# TYPE ").append(name).append(' ').append(type).append('\n');
     }
 
-    /** Writes one value; {@code labels} is the result of {@link #labels}. */
-    void sample(String name, String suffix, String labels, double value) {
+    /** Writes the lines of a series; {@code labels} is the result of {@link #labels}. */
+    void sample(String name, String labels, Sample sample) {
+        if (sample instanceof Sample.Distribution histogram) {
+            var before = labels.isEmpty() ? "" : labels + ",";
+            for (var bucket : histogram.buckets()) {
+                line(name, "_bucket", before + "le=\"" + GoFloat.text(bucket.upperBound()) + "\"", (double)
+                        bucket.count());
+            }
+            line(name, "_sum", labels, histogram.sum());
+            line(name, "_count", labels, (double) histogram.count());
+        } else {
+            line(name, "", labels, ((Sample.Value) sample).value());
+        }
+    }
+
+    private void line(String name, String suffix, String labels, double value) {
         out.append(name).append(suffix);
         if (!labels.isEmpty()) {
             out.append('{').append(labels).append('}');
@@ -29,28 +45,15 @@ final class PageWriter {
     }
 
     /** Returns the text between the braces, with the labels in the given order. */
-    static String labels(String[] names, String[] values) {
-        var writer = new PageWriter();
-        for (int i = 0; i < names.length; i++) {
-            writer.out.append(i == 0 ? "" : ",").append(names[i]).append("=\"");
-            writer.escape(values[i], true);
-            writer.out.append('"');
+    static String labels(Map<String, String> labels) {
+        var text = new StringJoiner(",");
+        for (var label : labels.entrySet()) {
+            text.add(label.getKey() + "=\"" + escaped(label.getValue()).replace("\"", "\\\"") + "\"");
         }
-        return writer.out.toString();
+        return text.toString();
     }
 
-    private void escape(String text, boolean quotes) {
-        for (int i = 0; i < text.length(); i++) {
-            char next = text.charAt(i);
-            if (next == '\\') {
-                out.append("\\\\");
-            } else if (next == '\n') {
-                out.append("\\n");
-            } else if (next == '"' && quotes) {
-                out.append("\\\"");
-            } else {
-                out.append(next);
-            }
-        }
+    private static String escaped(String text) {
+        return text.replace("\\", "\\\\").replace("\n", "\\n");
     }
 }

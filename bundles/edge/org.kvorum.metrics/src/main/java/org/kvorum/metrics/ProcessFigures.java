@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.DoubleSupplier;
 import org.kvorum.api.env.Disk;
 
 /**
@@ -19,7 +20,6 @@ import org.kvorum.api.env.Disk;
  */
 final class ProcessFigures {
     private static final Path PROC = Path.of("/proc/self");
-    private static final List<String> NO_LABELS = List.of();
 
     /** Linux shows times in hundredths of a second, whatever its clock does. */
     private static final double TICKS_PER_SECOND = 100;
@@ -33,51 +33,43 @@ final class ProcessFigures {
     private static final double UNLIMITED = 0x1p64;
 
     private final Disk disk;
+    private final SeriesRegistry metrics;
     private final AtomicBoolean shown = new AtomicBoolean();
 
-    ProcessFigures(Disk disk) {
+    ProcessFigures(Disk disk, SeriesRegistry metrics) {
         this.disk = disk;
+        this.metrics = metrics;
     }
 
-    void show(SeriesRegistry metrics) {
+    void show() {
         if (!shown.compareAndSet(false, true)) {
             return;
         }
-        metrics.gauge("os_fd_limit", "The file descriptor limit.", NO_LABELS, this::fdLimit);
-        metrics.gauge("os_fd_used", "The number of used file descriptors.", NO_LABELS, this::fdUsed);
-        metrics.gauge("process_max_fds", "Maximum number of open file descriptors.", NO_LABELS, this::fdLimit);
-        metrics.gauge("process_open_fds", "Number of open file descriptors.", NO_LABELS, this::fdUsed);
-        metrics.reading(
+        gauge("os_fd_limit", "The file descriptor limit.", this::fdLimit);
+        gauge("os_fd_used", "The number of used file descriptors.", this::fdUsed);
+        gauge("process_max_fds", "Maximum number of open file descriptors.", this::fdLimit);
+        gauge("process_open_fds", "Number of open file descriptors.", this::fdUsed);
+        counter(
                 "process_cpu_seconds_total",
                 "Total user and system CPU time spent in seconds.",
-                "counter",
-                NO_LABELS,
                 () -> (stat(USER_TICKS) + stat(SYSTEM_TICKS)) / TICKS_PER_SECOND);
-        metrics.gauge(
-                "process_virtual_memory_bytes", "Virtual memory size in bytes.", NO_LABELS, () -> stat(VIRTUAL_BYTES));
-        metrics.gauge(
+        gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", () -> stat(VIRTUAL_BYTES));
+        gauge(
                 "process_virtual_memory_max_bytes",
                 "Maximum amount of virtual memory available in bytes.",
-                NO_LABELS,
                 () -> limit("Max address space"));
-        metrics.reading(
+        counter(
                 "process_network_receive_bytes_total",
                 "Number of bytes received by the process over the network.",
-                "counter",
-                NO_LABELS,
                 () -> network("InOctets"));
-        metrics.reading(
+        counter(
                 "process_network_transmit_bytes_total",
                 "Number of bytes sent by the process over the network.",
-                "counter",
-                NO_LABELS,
                 () -> network("OutOctets"));
-        metrics.gauge(
-                "process_resident_memory_bytes", "Resident memory size in bytes.", NO_LABELS, this::residentBytes);
-        metrics.gauge(
+        gauge("process_resident_memory_bytes", "Resident memory size in bytes.", this::residentBytes);
+        gauge(
                 "process_start_time_seconds",
                 "Start time of the process since unix epoch in seconds.",
-                NO_LABELS,
                 () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
         var memory = ManagementFactory.getMemoryMXBean();
         var help = "Used bytes of a given JVM memory area.";
@@ -85,23 +77,17 @@ final class ProcessFigures {
                 .getUsed());
         metrics.gauge("jvm_memory_used_bytes", help, List.of("area", "nonheap"), () -> memory.getNonHeapMemoryUsage()
                 .getUsed());
-        metrics.gauge(
-                "jvm_threads_current",
-                "Current thread count of a JVM.",
-                NO_LABELS,
-                () -> ManagementFactory.getThreadMXBean().getThreadCount());
-        metrics.gauge(
+        gauge("jvm_threads_current", "Current thread count of a JVM.", () -> ManagementFactory.getThreadMXBean()
+                .getThreadCount());
+        gauge(
                 "jvm_classes_currently_loaded",
                 "The number of classes that are currently loaded in the JVM.",
-                NO_LABELS,
                 () -> ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
-        metrics.reading(
+        counter(
                 "jvm_threads_allocated_bytes_total",
                 "Bytes of heap that the running threads have allocated, including those that were collected again.",
-                "counter",
-                NO_LABELS,
                 ProcessFigures::allocatedBytes);
-        showAsGo(metrics, memory);
+        showAsGo(memory);
         for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             metrics.gauge(
                     "jvm_gc_collection_seconds_sum",
@@ -117,38 +103,38 @@ final class ProcessFigures {
     }
 
     /** Shows what dashboards for etcd expect from Go, where a Java virtual machine has the same. */
-    private static void showAsGo(SeriesRegistry metrics, MemoryMXBean memory) {
+    private void showAsGo(MemoryMXBean memory) {
         var threads = ManagementFactory.getThreadMXBean();
-        metrics.gauge(
-                "go_goroutines", "Threads of the JVM, which has no goroutines.", NO_LABELS, threads::getThreadCount);
-        metrics.gauge("go_threads", "Threads of the JVM.", NO_LABELS, threads::getThreadCount);
-        metrics.gauge(
+        gauge("go_goroutines", "Threads of the JVM, which has no goroutines.", threads::getThreadCount);
+        gauge("go_threads", "Threads of the JVM.", threads::getThreadCount);
+        gauge(
                 "go_sched_gomaxprocs_threads",
                 "Processors that the JVM uses.",
-                NO_LABELS,
                 Runtime.getRuntime()::availableProcessors);
         for (var name :
                 List.of("go_memstats_alloc_bytes", "go_memstats_heap_alloc_bytes", "go_memstats_heap_inuse_bytes")) {
-            metrics.gauge(name, "Used heap of the JVM, with garbage.", NO_LABELS, () -> memory.getHeapMemoryUsage()
+            gauge(name, "Used heap of the JVM, with garbage.", () -> memory.getHeapMemoryUsage()
                     .getUsed());
         }
-        metrics.reading(
+        counter(
                 "go_memstats_alloc_bytes_total",
                 "Bytes of heap that the running threads of the JVM have allocated.",
-                "counter",
-                NO_LABELS,
                 ProcessFigures::allocatedBytes);
-        metrics.gauge(
-                "go_memstats_heap_sys_bytes",
-                "Heap that the JVM has from the system.",
-                NO_LABELS,
-                () -> memory.getHeapMemoryUsage().getCommitted());
-        metrics.gauge(
+        gauge("go_memstats_heap_sys_bytes", "Heap that the JVM has from the system.", () -> memory.getHeapMemoryUsage()
+                .getCommitted());
+        gauge(
                 "go_memstats_sys_bytes",
                 "Heap and other memory that the JVM has from the system.",
-                NO_LABELS,
                 () -> memory.getHeapMemoryUsage().getCommitted()
                         + memory.getNonHeapMemoryUsage().getCommitted());
+    }
+
+    private void gauge(String name, String help, DoubleSupplier value) {
+        metrics.gauge(name, help, List.of(), value);
+    }
+
+    private void counter(String name, String help, DoubleSupplier value) {
+        metrics.reading(name, help, "counter", List.of(), value);
     }
 
     private static double allocatedBytes() {
@@ -180,13 +166,18 @@ final class ProcessFigures {
 
     /** Returns a limit of the process, or {@link #UNLIMITED}. */
     private double limit(String name) {
-        return read("limits")
+        var limit = rest("limits", name);
+        return limit.startsWith("unlimited") ? UNLIMITED : number(limit);
+    }
+
+    /** Returns what follows a name in the line of a file that begins with it; empty if there is no such line. */
+    private String rest(String file, String name) {
+        return read(file)
                 .lines()
                 .filter(line -> line.startsWith(name))
-                .map(line -> line.substring(name.length()).trim())
-                .mapToDouble(limit -> limit.startsWith("unlimited") ? UNLIMITED : number(limit))
                 .findFirst()
-                .orElse(Double.NaN);
+                .map(line -> line.substring(name.length()).trim())
+                .orElse("");
     }
 
     /** Returns a value of the network statistics. The file has the names in one line and the values in the next. */
@@ -204,13 +195,7 @@ final class ProcessFigures {
     }
 
     private double residentBytes() {
-        return read("status")
-                .lines()
-                .filter(line -> line.startsWith("VmRSS:"))
-                .mapToDouble(
-                        line -> 1024 * number(line.substring("VmRSS:".length()).trim()))
-                .findFirst()
-                .orElse(Double.NaN);
+        return 1024 * number(rest("status", "VmRSS:"));
     }
 
     private double stat(int field) {

@@ -13,8 +13,6 @@ import org.kvorum.api.telemetry.Sample;
 
 /** The values of one series. Thread-safe. */
 sealed interface Series {
-    void writeTo(PageWriter page, String name, String labels);
-
     /** Returns the current values. */
     Sample sample(Map<String, String> labels);
 
@@ -38,18 +36,9 @@ sealed interface Series {
             }
         }
 
-        private double value() {
-            return whole.sum() + parts.sum();
-        }
-
-        @Override
-        public void writeTo(PageWriter page, String name, String labels) {
-            page.sample(name, "", labels, value());
-        }
-
         @Override
         public Sample sample(Map<String, String> labels) {
-            return new Sample.Value(labels, value());
+            return new Sample.Value(labels, whole.sum() + parts.sum());
         }
     }
 
@@ -66,11 +55,6 @@ sealed interface Series {
         }
 
         @Override
-        public void writeTo(PageWriter page, String name, String labels) {
-            page.sample(name, "", labels, Double.longBitsToDouble(bits.get()));
-        }
-
-        @Override
         public Sample sample(Map<String, String> labels) {
             return new Sample.Value(labels, Double.longBitsToDouble(bits.get()));
         }
@@ -78,11 +62,6 @@ sealed interface Series {
 
     /** Reads its value when it is shown. */
     record Reading(DoubleSupplier value) implements Series {
-        @Override
-        public void writeTo(PageWriter page, String name, String labels) {
-            page.sample(name, "", labels, value.getAsDouble());
-        }
-
         @Override
         public Sample sample(Map<String, String> labels) {
             return new Sample.Value(labels, value.getAsDouble());
@@ -111,19 +90,6 @@ sealed interface Series {
             }
             counts[bucket].increment();
             sum.add(value);
-        }
-
-        @Override
-        public void writeTo(PageWriter page, String name, String labels) {
-            String before = labels.isEmpty() ? "" : labels + ",";
-            long total = 0;
-            for (int i = 0; i < counts.length; i++) {
-                total += counts[i].sum();
-                var bound = i < bounds.length ? GoFloat.text(bounds[i]) : "+Inf";
-                page.sample(name, "_bucket", before + "le=\"" + bound + "\"", (double) total);
-            }
-            page.sample(name, "_sum", labels, sum.sum());
-            page.sample(name, "_count", labels, (double) total);
         }
 
         @Override

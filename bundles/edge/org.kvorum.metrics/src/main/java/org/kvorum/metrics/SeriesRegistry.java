@@ -20,7 +20,7 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
 
     /** Creates a registry without series; those of the process itself appear with the first page. */
     public SeriesRegistry(Environment environment) {
-        process = new ProcessFigures(environment.disk());
+        process = new ProcessFigures(environment.disk(), this);
     }
 
     @Override
@@ -102,7 +102,7 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
 
     @Override
     public Page page(@Nullable String accept) {
-        process.show(this);
+        process.show();
         var page = new PageWriter();
         families.values().forEach(family -> family.writeTo(page));
         return new Page(PageWriter.CONTENT_TYPE, page.toBytes());
@@ -110,7 +110,7 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
 
     @Override
     public MetricsSnapshot snapshot() {
-        process.show(this);
+        process.show();
         return new MetricsSnapshot(
                 "",
                 families.values().stream()
