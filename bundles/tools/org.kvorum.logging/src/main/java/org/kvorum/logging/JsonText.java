@@ -4,13 +4,13 @@ package org.kvorum.logging;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.text.GoDuration;
 
 /** Writes JSON to a buffer. */
 final class JsonText {
-    private static final char[] HEX = "0123456789abcdef".toCharArray();
 
     private final StringBuilder text;
 
@@ -22,10 +22,9 @@ final class JsonText {
     void value(@Nullable Object value) {
         if (value == null) {
             text.append("null");
-        } else if (value instanceof Boolean || value instanceof Integer || value instanceof Long) {
+        } else if (value instanceof Boolean
+                || (value instanceof Number number && Double.isFinite(number.doubleValue()))) {
             text.append(value);
-        } else if (value instanceof Number number) {
-            number(number);
         } else if (value instanceof Map<?, ?> map) {
             map(map);
         } else if (value instanceof Collection<?> values) {
@@ -39,21 +38,10 @@ final class JsonText {
         }
     }
 
-    private void number(Number number) {
-        if (Double.isFinite(number.doubleValue())) {
-            text.append(number);
-        } else {
-            string(number.toString());
-        }
-    }
-
     private void array(Collection<?> values) {
         text.append('[');
-        int start = text.length();
         for (var value : values) {
-            if (text.length() > start) {
-                text.append(',');
-            }
+            separate('[');
             value(value);
         }
         text.append(']');
@@ -61,16 +49,23 @@ final class JsonText {
 
     private void map(Map<?, ?> map) {
         text.append('{');
-        int start = text.length();
-        map.forEach((key, value) -> {
-            if (text.length() > start) {
-                text.append(',');
-            }
-            string(String.valueOf(key));
-            text.append(':');
-            value(value);
-        });
+        map.forEach((key, value) -> member(String.valueOf(key), value));
         text.append('}');
+    }
+
+    /** Appends a member to the object that the buffer ends in. */
+    void member(String key, @Nullable Object value) {
+        separate('{');
+        string(key);
+        text.append(':');
+        value(value);
+    }
+
+    /** Appends a comma, unless the object or array has just begun. */
+    private void separate(char opening) {
+        if (text.charAt(text.length() - 1) != opening) {
+            text.append(',');
+        }
     }
 
     /** Appends a quoted and escaped string. */
@@ -94,7 +89,7 @@ final class JsonText {
             case '\n' -> text.append("\\n");
             case '\t' -> text.append("\\t");
             case '\r' -> text.append("\\r");
-            default -> text.append("\\u00").append(HEX[c >> 4]).append(HEX[c & 15]);
+            default -> text.append("\\u").append(HexFormat.of().toHexDigits(c));
         }
     }
 }

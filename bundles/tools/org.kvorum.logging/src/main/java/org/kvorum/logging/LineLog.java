@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.KeyValuePair;
 
 /** Writes lines to the outputs. Only the write itself is synchronized, so that lines are not mixed. */
 final class LineLog {
@@ -30,7 +31,7 @@ final class LineLog {
         level = least;
     }
 
-    void log(LogLevel at, String caller, String message, List<Field> fields, @Nullable Throwable error) {
+    void log(LogLevel at, String caller, String message, List<KeyValuePair> fields, @Nullable Throwable error) {
         long now = micros(clock.instant());
         if (at.compareTo(LogLevel.ERROR) <= 0 && !sampler.passes(at, message, now)) {
             return;

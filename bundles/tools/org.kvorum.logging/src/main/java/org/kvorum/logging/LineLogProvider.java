@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.List;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -30,27 +29,17 @@ public final class LineLogProvider implements SLF4JServiceProvider {
 
     /** Called once by SLF4J. */
     public LineLogProvider() {
-        log = new LineLog(
-                LogLevel.named(System.getProperty("kvorum.log.level", "info")),
-                System.getProperty("kvorum.log.format", "json").equals("console")
-                        ? LineFormat.CONSOLE
-                        : LineFormat.JSON,
-                outputs(
-                        System.getProperty("kvorum.log.outputs", "default"),
-                        System.getProperty("kvorum.log.rotation", "")),
-                InstantSource.system());
+        var outputs = new ArrayList<LogOutput>();
+        for (var name : System.getProperty("kvorum.log.outputs", "default").split(",", -1)) {
+            outputs.add(output(name, System.getProperty("kvorum.log.rotation", "")));
+        }
+        var level = LogLevel.named(System.getProperty("kvorum.log.level", "info"));
+        boolean console = System.getProperty("kvorum.log.format", "json").equals("console");
+        log = new LineLog(level, console ? LineFormat.CONSOLE : LineFormat.JSON, outputs, InstantSource.system());
         factory = new LineLoggers(log);
     }
 
-    /** Opens streams without buffers, so that no line is lost when the process exits. */
-    private static List<LogOutput> outputs(String names, String rotation) {
-        var outputs = new ArrayList<LogOutput>();
-        for (var name : names.split(",", -1)) {
-            outputs.add(output(name, rotation));
-        }
-        return outputs;
-    }
-
+    /** Opens a stream without a buffer, so that no line is lost when the process exits. */
     private static LogOutput output(String name, String rotation) {
         return switch (name) {
             case "stdout" -> LogOutput.of(new FileOutputStream(FileDescriptor.out));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
@@ -61,13 +60,9 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
         if (markers != null && markers.stream().anyMatch(LineLogger::fatal)) {
             level = LogLevel.FATAL;
         }
-        var fields = new ArrayList<Field>();
         var pairs = event.getKeyValuePairs();
-        if (pairs != null) {
-            pairs.forEach(pair -> fields.add(new Field(pair.key, pair.value)));
-        }
-        var arguments = event.getArgumentArray();
-        write(level, text(event.getMessage(), arguments), fields, event.getThrowable());
+        var message = text(event.getMessage(), event.getArgumentArray());
+        log.log(level, caller, message, pairs == null ? List.of() : pairs, event.getThrowable());
     }
 
     @Override
@@ -77,7 +72,8 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
             @Nullable String message,
             Object @Nullable [] arguments,
             @Nullable Throwable error) {
-        write(fatal(marker) ? LogLevel.FATAL : LogLevel.of(level), text(message, arguments), List.of(), error);
+        var at = fatal(marker) ? LogLevel.FATAL : LogLevel.of(level);
+        log.log(at, caller, text(message, arguments), List.of(), error);
     }
 
     private static String text(@Nullable String message, Object @Nullable [] arguments) {
@@ -87,10 +83,6 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
         return arguments == null || arguments.length == 0
                 ? message
                 : MessageFormatter.basicArrayFormat(message, arguments);
-    }
-
-    private void write(LogLevel level, String message, List<Field> fields, @Nullable Throwable error) {
-        log.log(level, caller, message, fields, error);
     }
 
     private static boolean fatal(@Nullable Marker marker) {
