@@ -15,7 +15,7 @@ import org.kvorum.api.member.Setting;
  * @param help whether help was requested
  */
 record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
-    static CommandLine parse(List<String> args) throws SettingException {
+    static CommandLine parse(List<String> args) {
         var given = new LinkedHashMap<String, String>();
         int next = 0;
         while (next < args.size()) {
@@ -29,7 +29,7 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             }
             var text = arg.substring(arg.startsWith("--") ? 2 : 1);
             if (text.isEmpty() || text.startsWith("-") || text.startsWith("=")) {
-                throw new SettingException("bad flag syntax: " + arg);
+                throw new IllegalArgumentException("bad flag syntax: " + arg);
             }
             int equals = text.indexOf('=');
             var name = equals < 0 ? text : text.substring(0, equals);
@@ -37,7 +37,7 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
                 return new CommandLine(given, List.of(), true);
             }
             var setting = Setting.named(name)
-                    .orElseThrow(() -> new SettingException("flag provided but not defined: -" + name));
+                    .orElseThrow(() -> new IllegalArgumentException("flag provided but not defined: -" + name));
             String value;
             if (equals >= 0) {
                 value = text.substring(equals + 1);
@@ -46,21 +46,21 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             } else if (next < args.size()) {
                 value = args.get(next++);
             } else {
-                throw new SettingException("flag needs an argument: -" + name);
+                throw new IllegalArgumentException("flag needs an argument: -" + name);
             }
             given.put(name, checked(setting, value));
         }
         return new CommandLine(given, List.copyOf(args.subList(next, args.size())), false);
     }
 
-    private static String checked(Setting<?> setting, String value) throws SettingException {
+    private static String checked(Setting<?> setting, String value) {
         try {
             return FlagSyntax.normalize(setting, value);
-        } catch (SettingException e) {
+        } catch (IllegalArgumentException e) {
             var kind = setting.type() == Setting.Type.BOOL
                     ? "invalid boolean value \"" + value + "\" for -"
                     : "invalid value \"" + value + "\" for flag -";
-            throw new SettingException(kind + setting.flag() + ": " + e.getMessage());
+            throw new IllegalArgumentException(kind + setting.flag() + ": " + e.getMessage());
         }
     }
 }

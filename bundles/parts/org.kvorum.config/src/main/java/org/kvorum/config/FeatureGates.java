@@ -14,7 +14,7 @@ final class FeatureGates {
      * Checks {@code Name=bool,…}. Expands the names for all gates of a stage; the setting of a single gate overrides
      * them.
      */
-    static String normalize(String text) throws SettingException {
+    static String normalize(String text) {
         var settings = new TreeMap<String, String>();
         for (var part : text.split(",", -1)) {
             if (!part.isBlank()) {
@@ -27,21 +27,21 @@ final class FeatureGates {
         return String.join(",", parts.toList());
     }
 
-    private static void put(Map<String, String> settings, String part) throws SettingException {
+    private static void put(Map<String, String> settings, String part) {
         int equals = part.indexOf('=');
         if (equals < 0) {
-            throw new SettingException("missing bool value for " + part);
+            throw new IllegalArgumentException("missing bool value for " + part);
         }
         var name = part.substring(0, equals).strip();
         var value = part.substring(equals + 1).strip();
         if (Stream.of(FeatureGate.values()).noneMatch(gate -> gate.key().equals(name))) {
-            throw new SettingException("unrecognized feature gate: " + name);
+            throw new IllegalArgumentException("unrecognized feature gate: " + name);
         }
         try {
             settings.put(name, FlagSyntax.bool(value));
-        } catch (SettingException e) {
-            throw new SettingException("invalid value of " + name + "=" + value + ", err: strconv.ParseBool: parsing \""
-                    + value + "\": invalid syntax");
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("invalid value of " + name + "=" + value
+                    + ", err: strconv.ParseBool: parsing \"" + value + "\": invalid syntax");
         }
     }
 

@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import java.lang.reflect.Array;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.text.GoDuration;
+import org.kvorum.text.Url;
 
 /** Converts between the values that operators write and the normalized text of {@link MemberSettings}. */
 public final class FlagSyntax {
@@ -25,15 +30,41 @@ public final class FlagSyntax {
         return setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty() ? "***" : text;
     }
 
+    /** Returns the property of a configuration as on a command line: lists and arrays are joined with commas. */
+    public static String ofProperty(Object value) {
+        if (value instanceof Collection<?> many) {
+            return String.join(",", many.stream().map(String::valueOf).toList());
+        }
+        if (value.getClass().isArray()) {
+            return ofProperty(IntStream.range(0, Array.getLength(value))
+                    .mapToObj(i -> Array.get(value, i))
+                    .toList());
+        }
+        return value.toString();
+    }
+
     /** Returns the default of a flag as on a command line. */
     public static String defaultOf(Setting<?> setting) {
         return format(MemberSettings.DEFAULTS, setting);
     }
 
-    /** Checks a value from an operator and returns its normalized text. */
-    static String normalize(Setting<?> setting, String text) throws SettingException {
+    /** Like {@link #normalize(Setting, String)}, with the value and the name under which it was given in the error. */
+    static String normalize(Setting<?> setting, String text, String name) {
+        try {
+            return normalize(setting, text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("invalid value \"" + text + "\" for " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Checks a value from an operator and returns its normalized text.
+     *
+     * @throws IllegalArgumentException if it is invalid; as everywhere in this package, the message is for operators
+     */
+    static String normalize(Setting<?> setting, String text) {
         if (!setting.choices().isEmpty() && !setting.choices().contains(text)) {
-            throw new SettingException("invalid value");
+            throw new IllegalArgumentException("invalid value");
         }
         return switch (setting.type()) {
             case TEXT -> text;
@@ -48,60 +79,60 @@ public final class FlagSyntax {
             case DURATION -> duration(text);
             case LIST -> list(text);
             // Templates contain empty URLs for unset values.
-            case URLS -> text.isEmpty() ? defaultOf(setting) : UrlList.normalize(text);
+            case URLS -> text.isEmpty() ? defaultOf(setting) : urls(text);
             case ORIGINS -> origins(text);
             case GATES -> FeatureGates.normalize(text);
         };
     }
 
-    static String bool(String text) throws SettingException {
+    static String bool(String text) {
         return switch (text) {
             case "1", "t", "T", "true", "TRUE", "True" -> "true";
             case "0", "f", "F", "false", "FALSE", "False" -> "false";
-            default -> throw new SettingException("parse error");
+            default -> throw new IllegalArgumentException("parse error");
         };
     }
 
-    static String signed(String text) throws SettingException {
+    static String signed(String text) {
         return whole(text, BigInteger.valueOf(Long.MIN_VALUE), LONG_MAX).toString();
     }
 
-    private static BigInteger whole(String text, BigInteger min, BigInteger max) throws SettingException {
-        var number = GoInteger.parse(text).orElseThrow(() -> new SettingException("parse error"));
+    private static BigInteger whole(String text, BigInteger min, BigInteger max) {
+        var number = GoInteger.parse(text).orElseThrow(() -> new IllegalArgumentException("parse error"));
         // For unsigned numbers, Go accepts no sign, not even a plus.
         if (min.signum() == 0 && !Character.isDigit(text.charAt(0))) {
-            throw new SettingException("parse error");
+            throw new IllegalArgumentException("parse error");
         }
         if (number.compareTo(min) < 0 || number.compareTo(max) > 0) {
-            throw new SettingException("value out of range");
+            throw new IllegalArgumentException("value out of range");
         }
         return number;
     }
 
-    private static String duration(String text) throws SettingException {
+    private static String duration(String text) {
         try {
             return Long.toString(GoDuration.parse(text).toNanos());
         } catch (IllegalArgumentException e) {
-            throw new SettingException("parse error");
+            throw new IllegalArgumentException("parse error");
         }
     }
 
-    private static String level(String text) throws SettingException {
+    private static String level(String text) {
         var level = text.toLowerCase(Locale.ROOT);
         return switch (level) {
             case "" -> Setting.LOG_LEVEL.byDefault();
             case "warning" -> "warn";
             case "debug", "info", "warn", "error", "dpanic", "panic", "fatal" -> level;
-            default -> throw new SettingException("unrecognized level: \"" + text + "\"");
+            default -> throw new IllegalArgumentException("unrecognized level: \"" + text + "\"");
         };
     }
 
     /** As in etcd 3.7, all stages but one have the same meaning. */
-    private static String v2Stage(String text) throws SettingException {
+    private static String v2Stage(String text) {
         return switch (text) {
             case "write-only-skip-check" -> text;
             case "write-only", "write-only-drop-data", "gone" -> Setting.V2_DEPRECATION.byDefault();
-            default -> throw new SettingException("invalid value \"" + text + "\"");
+            default -> throw new IllegalArgumentException("invalid value \"" + text + "\"");
         };
     }
 
@@ -115,10 +146,19 @@ public final class FlagSyntax {
         return String.join(",", parts);
     }
 
-    private static String origins(String text) throws SettingException {
-        if (text.isEmpty()) {
-            throw new SettingException("it must be * or URLs");
+    /** Checks a list of URLs and returns it sorted and without repetitions. */
+    private static String urls(String text) {
+        var urls = new TreeSet<String>();
+        for (var part : text.split(",", -1)) {
+            urls.add(Url.ofMember(part).text());
         }
-        return text.equals("*") ? text : UrlList.normalize(text);
+        return String.join(",", urls);
+    }
+
+    private static String origins(String text) {
+        if (text.isEmpty()) {
+            throw new IllegalArgumentException("it must be * or URLs");
+        }
+        return text.equals("*") ? text : urls(text);
     }
 }

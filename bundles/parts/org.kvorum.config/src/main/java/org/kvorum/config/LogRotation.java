@@ -19,9 +19,9 @@ final class LogRotation {
     private LogRotation() {}
 
     /** Checks that there is exactly one log file, and that the JSON text is valid. */
-    static void check(List<String> outputs, String json) throws SettingException {
+    static void check(List<String> outputs, String json) {
         if (outputs.stream().filter(output -> !STREAMS.contains(output)).count() != 1) {
-            throw new SettingException("--enable-log-rotation requires one file in --log-outputs");
+            throw new IllegalArgumentException("--enable-log-rotation requires one file in --log-outputs");
         }
         if (!(parsed(json) instanceof Map<?, ?> rotation)) {
             throw wrong("it must be an object, such as {\"maxsize\": 100}");
@@ -39,7 +39,7 @@ final class LogRotation {
     }
 
     /** Parses the text with the YAML parser, because JSON is a subset of YAML. */
-    private static Object parsed(String json) throws SettingException {
+    private static Object parsed(String json) {
         var settings = LoadSettings.builder().setSchema(new JsonSchema()).build();
         try {
             var value = new Load(settings).loadFromString(json);
@@ -49,7 +49,7 @@ final class LogRotation {
         }
     }
 
-    private static SettingException wrong(String reason) {
-        return new SettingException("invalid --log-rotation-config-json: " + reason);
+    private static IllegalArgumentException wrong(String reason) {
+        return new IllegalArgumentException("invalid --log-rotation-config-json: " + reason);
     }
 }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
@@ -239,7 +240,7 @@ public final class MemberDefinitions {
         }
         var before = entry.current;
         var next = new MemberSettings(values);
-        reader.check(next);
+        Validation.check(next, Set.of(), true);
         entry.current = next;
         var applied = Setting.all().stream()
                 .filter(setting -> !next.get(setting).equals(before.get(setting)))

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.text.FileFailure;
@@ -34,7 +33,7 @@ public final class SettingsReader {
         CommandLine line;
         try {
             line = CommandLine.parse(args);
-        } catch (SettingException e) {
+        } catch (IllegalArgumentException e) {
             return new Outcome.Misuse(String.valueOf(e.getMessage()));
         }
         if (line.help()) {
@@ -47,17 +46,16 @@ public final class SettingsReader {
         notices.add(Notice.info("Running: ", Map.of("args", args)));
         try {
             if (!line.rest().isEmpty()) {
-                throw new SettingException("\"" + line.rest().get(0) + "\" is not a valid flag");
+                throw new IllegalArgumentException("\"" + line.rest().get(0) + "\" is not a valid flag");
             }
             return settings(line.given(), environment, notices);
-        } catch (SettingException e) {
+        } catch (IllegalArgumentException e) {
             notices.add(Notice.warn("failed to verify flags", Map.of("error", String.valueOf(e.getMessage()))));
             return new Outcome.Refusal(notices);
         }
     }
 
-    private Outcome settings(Map<String, String> line, Map<String, String> environment, List<Notice> notices)
-            throws SettingException {
+    private Outcome settings(Map<String, String> line, Map<String, String> environment, List<Notice> notices) {
         var file = line.getOrDefault(Setting.CONFIG_FILE.flag(), environment.getOrDefault("ETCD_CONFIG_FILE", ""));
         if (!file.isEmpty()) {
             notices.add(Notice.info(
@@ -78,11 +76,11 @@ public final class SettingsReader {
         return run(given, false, notices);
     }
 
-    private String text(String file) throws SettingException {
+    private String text(String file) {
         try {
             return host.read(Path.of(file));
         } catch (IOException e) {
-            throw new SettingException("open " + file + ": " + FileFailure.reason(e));
+            throw new IllegalArgumentException("open " + file + ": " + FileFailure.reason(e));
         }
     }
 
@@ -93,11 +91,7 @@ public final class SettingsReader {
      * @throws IllegalArgumentException if they contradict each other or are out of bounds
      */
     public Outcome.Run read(Map<String, String> given) {
-        try {
-            return run(normalized(given), true, new ArrayList<>());
-        } catch (SettingException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
+        return run(normalized(given), true, new ArrayList<>());
     }
 
     /**
@@ -116,26 +110,12 @@ public final class SettingsReader {
         given.forEach((name, text) -> {
             var setting =
                     Setting.named(name).orElseThrow(() -> new IllegalArgumentException("no setting named " + name));
-            try {
-                values.put(name, FlagSyntax.normalize(setting, text));
-            } catch (SettingException e) {
-                throw new IllegalArgumentException(
-                        "invalid value \"" + text + "\" for " + name + ": " + e.getMessage(), e);
-            }
+            values.put(name, FlagSyntax.normalize(setting, text, name));
         });
         return values;
     }
 
-    /** Checks that the settings fit together. */
-    void check(MemberSettings settings) {
-        try {
-            Validation.check(settings, Set.of(), true);
-        } catch (SettingException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
-    }
-
-    private Outcome.Run run(Map<String, String> given, boolean file, List<Notice> notices) throws SettingException {
+    private Outcome.Run run(Map<String, String> given, boolean file, List<Notice> notices) {
         var settings = Derivation.complete(given, host, notices);
         Validation.check(settings, given.keySet(), file);
         notices.addAll(Validation.warnings(given));

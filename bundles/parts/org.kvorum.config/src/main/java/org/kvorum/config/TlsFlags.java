@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import static org.kvorum.config.Validation.require;
+
 import java.util.List;
 import java.util.Set;
 
@@ -57,12 +59,6 @@ public final class TlsFlags {
                 "cipher suites cannot be configured when only TLS1.3 is enabled");
         for (var suite : suites) {
             require(SUITES.contains(suite), "unexpected TLS cipher suite \"" + suite + "\"");
-        }
-    }
-
-    private static void require(boolean condition, String message) {
-        if (!condition) {
-            throw new IllegalArgumentException(message);
         }
     }
 }

@@ -3,6 +3,7 @@ package org.kvorum.config;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +37,7 @@ final class Validation {
      * @param given the settings that were given explicitly
      * @param file whether they come from a file
      */
-    static void check(MemberSettings settings, Set<String> given, boolean file) throws SettingException {
+    static void check(MemberSettings settings, Set<String> given, boolean file) {
         var validation = new Validation(settings, given, file);
         validation.urls();
         validation.bootstrap();
@@ -46,7 +47,7 @@ final class Validation {
         validation.gates();
     }
 
-    private void urls() throws SettingException {
+    private void urls() {
         for (var setting : List.of(
                 Setting.LISTEN_PEER_URLS,
                 Setting.LISTEN_CLIENT_URLS,
@@ -87,7 +88,7 @@ final class Validation {
         return digits.isEmpty() || new BigInteger(digits).bitLength() <= PORT_BITS;
     }
 
-    private void bootstrap() throws SettingException {
+    private void bootstrap() {
         int ways = 0;
         for (var setting : List.of(Setting.INITIAL_CLUSTER, Setting.DISCOVERY_SRV, Setting.DISCOVERY_ENDPOINTS)) {
             ways += given.contains(setting.flag()) && !settings.text(setting).isEmpty() ? 1 : 0;
@@ -104,7 +105,7 @@ final class Validation {
                 "v2 proxy is deprecated: --discovery-fallback must be \"exit\"");
     }
 
-    private void timing() throws SettingException {
+    private void timing() {
         long heartbeat = settings.get(Setting.HEARTBEAT_INTERVAL);
         long election = settings.get(Setting.ELECTION_TIMEOUT);
         require(heartbeat > 0, "--heartbeat-interval must be >0 (set to " + heartbeat + "ms)");
@@ -124,18 +125,14 @@ final class Validation {
                 "--compact-hash-check-time must be >0 (set to " + GoDuration.format(hashCheck) + ")");
     }
 
-    private void tls() throws SettingException {
-        try {
-            TlsFlags.check(
-                    settings.get(Setting.TLS_MIN_VERSION),
-                    settings.get(Setting.TLS_MAX_VERSION),
-                    settings.get(Setting.CIPHER_SUITES));
-        } catch (IllegalArgumentException e) {
-            throw new SettingException(String.valueOf(e.getMessage()));
-        }
+    private void tls() {
+        TlsFlags.check(
+                settings.get(Setting.TLS_MIN_VERSION),
+                settings.get(Setting.TLS_MAX_VERSION),
+                settings.get(Setting.CIPHER_SUITES));
     }
 
-    private void words() throws SettingException {
+    private void words() {
         oneOf(Setting.AUTO_COMPACTION_MODE, "unknown auto-compaction-mode ", List.of("periodic", "revision"));
         require(
                 settings.get(Setting.LOGGER).equals("zap"),
@@ -156,12 +153,12 @@ final class Validation {
                         + " process instead, for example with MemorySwapMax=0 in its systemd unit");
     }
 
-    private void oneOf(Setting<String> setting, String message, List<String> words) throws SettingException {
+    private void oneOf(Setting<String> setting, String message, List<String> words) {
         require(words.contains(settings.text(setting)), message + "\"" + settings.text(setting) + "\"");
     }
 
     /** Checks a number of hours or revisions, or a duration. */
-    private void retention(String text) throws SettingException {
+    private void retention(String text) {
         if (text.isEmpty() || (text.chars().allMatch(c -> c >= '0' && c <= '9') && text.length() < 19)) {
             return;
         }
@@ -174,22 +171,22 @@ final class Validation {
         require(valid, "error parsing CompactionRetention: invalid value \"" + text + "\"");
     }
 
-    private void gates() throws SettingException {
+    private void gates() {
         require(
                 !settings.enabled(FeatureGate.LEASE_CHECKPOINT_PERSIST)
                         || settings.enabled(FeatureGate.LEASE_CHECKPOINT),
                 "enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint");
     }
 
-    private static void require(boolean holds, String otherwise) throws SettingException {
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
-            throw new SettingException(otherwise);
+            throw new IllegalArgumentException(otherwise);
         }
     }
 
     /** Returns warnings about settings that are only accepted for old start scripts. */
     static List<Notice> warnings(Map<String, String> given) {
-        var notices = new java.util.ArrayList<Notice>();
+        var notices = new ArrayList<Notice>();
         if (given.containsKey(Setting.MAX_SNAPSHOTS.flag())) {
             notices.add(
                     Notice.warn("--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8", Map.of()));

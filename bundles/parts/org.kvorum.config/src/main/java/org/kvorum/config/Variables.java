@@ -24,11 +24,10 @@ final class Variables {
     /**
      * Adds the settings of the environment to those of the command line.
      *
-     * @throws SettingException if the value of a variable is invalid
+     * @throws IllegalArgumentException if the value of a variable is invalid
      * @return the variable that a flag overrides, or an empty text
      */
-    static String addTo(Map<String, String> given, Map<String, String> environment, List<Notice> notices)
-            throws SettingException {
+    static String addTo(Map<String, String> given, Map<String, String> environment, List<Notice> notices) {
         var shadowed = new HashSet<String>();
         var used = new HashSet<String>();
         for (var setting : Setting.all()) {
@@ -38,7 +37,7 @@ final class Variables {
                 shadowed.add(variable);
             } else if (!value.isEmpty() && !variable.equals(VERSION)) {
                 used.add(variable);
-                given.put(setting.flag(), checked(setting, variable, value));
+                given.put(setting.flag(), FlagSyntax.normalize(setting, value, variable));
                 notices.add(Notice.info(
                         "recognized and used environment variable",
                         Map.of("variable-name", variable, "variable-value", value)));
@@ -58,13 +57,5 @@ final class Variables {
             }
         }
         return "";
-    }
-
-    private static String checked(Setting<?> setting, String variable, String value) throws SettingException {
-        try {
-            return FlagSyntax.normalize(setting, value);
-        } catch (SettingException e) {
-            throw new SettingException("invalid value \"" + value + "\" for " + variable + ": " + e.getMessage());
-        }
     }
 }

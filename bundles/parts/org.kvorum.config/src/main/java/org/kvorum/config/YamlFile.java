@@ -22,7 +22,7 @@ final class YamlFile {
     private YamlFile() {}
 
     /** Returns the settings in the text of a file. */
-    static Map<String, String> parse(String text) throws SettingException {
+    static Map<String, String> parse(String text) {
         var settings = LoadSettings.builder()
                 .setSchema(new GoYaml())
                 .setAllowDuplicateKeys(true)
@@ -32,14 +32,14 @@ final class YamlFile {
             var documents = new Load(settings).loadAllFromString(text).iterator();
             root = documents.hasNext() ? documents.next() : null;
         } catch (YamlEngineException e) {
-            throw new SettingException("error converting YAML to JSON: " + reason(e));
+            throw new IllegalArgumentException("error converting YAML to JSON: " + reason(e));
         }
         var given = new LinkedHashMap<String, String>();
         if (root == null) {
             return given;
         }
         if (!(root instanceof Map<?, ?> keys)) {
-            throw new SettingException("the file must hold keys with values");
+            throw new IllegalArgumentException("the file must hold keys with values");
         }
         for (var setting : Setting.all()) {
             var value = setting.yamlPath().isEmpty() ? null : find(keys, setting.yamlPath());
@@ -51,14 +51,14 @@ final class YamlFile {
         return given;
     }
 
-    private static @Nullable Object find(Map<?, ?> keys, String path) throws SettingException {
+    private static @Nullable Object find(Map<?, ?> keys, String path) {
         Object value = keys;
         for (var key : path.split("/", -1)) {
             if (value == null) {
                 return null;
             }
             if (!(value instanceof Map<?, ?> map)) {
-                throw new SettingException("cannot read " + path + ": " + key + " is not inside a map");
+                throw new IllegalArgumentException("cannot read " + path + ": " + key + " is not inside a map");
             }
             value = inAnyCase(map).get(key);
         }
@@ -78,49 +78,47 @@ final class YamlFile {
         return keys;
     }
 
-    private static String checked(Setting<?> setting, Object value) throws SettingException {
+    private static String checked(Setting<?> setting, Object value) {
         try {
             return switch (setting.type()) {
                 case DURATION -> FlagSyntax.signed(whole(value, "a whole number of nanoseconds"));
                 case INT, UINT, UINT32 -> FlagSyntax.normalize(setting, whole(value, "a whole number"));
                 case BOOL -> {
                     if (!(value instanceof Boolean)) {
-                        throw new SettingException("it must be true or false, without quotes");
+                        throw new IllegalArgumentException("it must be true or false, without quotes");
                     }
                     yield value.toString();
                 }
                 case LIST -> FlagSyntax.normalize(setting, value instanceof List<?> list ? joined(list) : text(value));
                 case TEXT, LEVEL, URLS, ORIGINS, GATES, V2_STAGE -> FlagSyntax.normalize(setting, text(value));
             };
-        } catch (SettingException e) {
-            throw new SettingException("invalid value " + value + " for " + setting.yamlPath() + ": " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "invalid value " + value + " for " + setting.yamlPath() + ": " + e.getMessage());
         }
     }
 
-    private static String whole(Object value, String expected) throws SettingException {
+    private static String whole(Object value, String expected) {
         try {
             if (value instanceof BigDecimal number) {
                 return number.toBigIntegerExact().toString();
             }
         } catch (ArithmeticException e) {
-            throw new SettingException("it must be " + expected);
+            throw new IllegalArgumentException("it must be " + expected);
         }
-        throw new SettingException("it must be " + expected + ", without quotes and unit");
+        throw new IllegalArgumentException("it must be " + expected + ", without quotes and unit");
     }
 
-    private static String text(Object value) throws SettingException {
+    private static String text(Object value) {
         if (!(value instanceof String text)) {
-            throw new SettingException("it must be a text: put it in quotes");
+            throw new IllegalArgumentException("it must be a text: put it in quotes");
         }
         return text;
     }
 
-    private static String joined(List<?> list) throws SettingException {
-        var parts = new java.util.ArrayList<String>();
-        for (var part : list) {
-            parts.add(part == null ? "" : text(part));
-        }
-        return String.join(",", parts);
+    private static String joined(List<?> list) {
+        return String.join(
+                ",", list.stream().map(part -> part == null ? "" : text(part)).toList());
     }
 
     /**

@@ -17,7 +17,7 @@ final class SettingTableTest {
     private static final Path PAGE = Path.of("../../../docs/reference/flags.md");
 
     @Test
-    void everyDefaultIsValidAndNormalized() throws SettingException {
+    void everyDefaultIsValidAndNormalized() {
         for (var setting : Setting.all()) {
             var text = FlagSyntax.normalize(setting, FlagSyntax.defaultOf(setting));
 

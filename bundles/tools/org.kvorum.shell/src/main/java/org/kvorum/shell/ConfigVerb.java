@@ -2,8 +2,6 @@
 package org.kvorum.shell;
 
 import java.io.IOException;
-import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +32,7 @@ final class ConfigVerb {
 
     Rows run(String member, Arguments words) {
         return switch (words.next("list")) {
-            case "list" -> list(member, words.next(""));
+            case "list" -> list(member, words.next(""), false);
             case "get" -> list(member, setting(words.last("the name of a flag")).flag(), true);
             case "describe" -> describe(words.next(""));
             case "set" -> set(member, words.required("the name of a flag"), words.last("a value"));
@@ -55,10 +53,6 @@ final class ConfigVerb {
                             config.text(Setting.LISTEN_PEER_URLS)));
         }
         return rows;
-    }
-
-    private Rows list(String member, String word) {
-        return list(member, word, false);
     }
 
     private Rows list(String member, String word, boolean exact) {
@@ -138,21 +132,11 @@ final class ConfigVerb {
             for (var setting : Setting.configurable()) {
                 var value = properties == null ? null : properties.get(setting.flag());
                 if (value != null && !setting.equals(Setting.NAME)) {
-                    overrides.put(setting.flag(), text(value));
+                    overrides.put(setting.flag(), FlagSyntax.ofProperty(value));
                 }
             }
         }
         return overrides;
-    }
-
-    /** Returns a value as flags take it: some tools store lists, which become texts with commas. */
-    private static String text(Object value) {
-        if (value instanceof Object[] many) {
-            return text(List.of(many));
-        }
-        return value instanceof Collection<?> many
-                ? String.join(",", many.stream().map(String::valueOf).toList())
-                : value.toString();
     }
 
     private void keep(String member, Map<String, String> overrides) {

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import java.util.Collection;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceReference;
 
 /** {@code discovery}: shows the available modes of discovery. */
 final class DiscoveryVerb {
@@ -20,18 +17,10 @@ final class DiscoveryVerb {
             throw new ShellException(ShellHelp.misused("discovery"));
         }
         var rows = new Rows("mode", "bundle", "configured");
-        for (var reference : modes(context)) {
+        for (var reference : PlatformVerb.services(context, Discovery.class, null)) {
             var mode = String.valueOf(reference.getProperty(Discovery.MODE));
             rows.add(mode, reference.getBundle().getSymbolicName(), mode.equals(settings.get(Setting.DISCOVERY_MODE)));
         }
         return rows;
-    }
-
-    private static Collection<ServiceReference<Discovery>> modes(BundleContext context) {
-        try {
-            return context.getServiceReferences(Discovery.class, null);
-        } catch (InvalidSyntaxException e) {
-            throw new AssertionError("no filter, no syntax", e);
-        }
     }
 }

@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -16,7 +17,7 @@ import org.apache.felix.service.command.Descriptor;
 import org.apache.felix.service.command.Process;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.telemetry.Exposition;
+import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.cli.Connector;
 import org.kvorum.cli.Streams;
 import org.osgi.framework.BundleContext;
@@ -82,7 +83,7 @@ public final class KvorumCommands {
     private final Environment environment;
     private final KvorumctlRun kvorumctl;
     private final ConfigVerb config;
-    private final ConcurrentMap<String, Exposition> expositions = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, MetricsSource> registries = new ConcurrentHashMap<>();
 
     /** Asks the user of a session for a password, without an echo. */
     record Passwords(UnaryOperator<String> question) {}
@@ -103,13 +104,13 @@ public final class KvorumCommands {
         this.config = new ConfigVerb(targets.settings(), admin);
     }
 
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "removePage")
-    void addPage(Exposition exposition, java.util.Map<String, Object> properties) {
-        expositions.put(String.valueOf(properties.get(Member.NAME)), exposition);
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "removeMetrics")
+    void addMetrics(MetricsSource metrics, Map<String, Object> properties) {
+        registries.put(String.valueOf(properties.get(Member.NAME)), metrics);
     }
 
-    void removePage(Exposition exposition, java.util.Map<String, Object> properties) {
-        expositions.remove(String.valueOf(properties.get(Member.NAME)), exposition);
+    void removeMetrics(MetricsSource metrics, Map<String, Object> properties) {
+        registries.remove(String.valueOf(properties.get(Member.NAME)), metrics);
     }
 
     /** Runs {@code alarm list} and {@code alarm disarm}. */
@@ -277,11 +278,11 @@ public final class KvorumCommands {
         }
         var given = new Arguments(typed("top", words));
         var target = target(session, given);
-        var page = expositions.get(target.name());
-        if (page == null) {
+        var metrics = registries.get(target.name());
+        if (metrics == null) {
             throw new ShellException("no metrics: the bundle org.kvorum.metrics is not active");
         }
-        new TopVerb(target.member(), page, environment.ticker()).run(given, output(session));
+        new TopVerb(target.member(), metrics, environment.ticker()).run(given, output(session));
     }
 
     /** Runs {@code txn}. */

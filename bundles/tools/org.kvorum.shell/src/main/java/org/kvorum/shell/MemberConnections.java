@@ -69,7 +69,8 @@ final class MemberConnections implements Connections {
                     settings.get(Setting.TRUSTED_CA_FILE),
                     "");
             var tls = ConnectionOptions.tls(files, "", files.authorities().isEmpty());
-            var options = new ConnectionOptions(tls, false, TIMEOUT, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
+            var options =
+                    new ConnectionOptions(tls, false, TIMEOUT, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE);
             try {
                 others = new NetworkConnections(endpoints(), options, Credentials.NONE, TIMEOUT);
             } catch (IOException e) {

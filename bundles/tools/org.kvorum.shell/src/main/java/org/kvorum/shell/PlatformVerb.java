@@ -68,7 +68,7 @@ final class PlatformVerb {
         var engine =
                 member.map(running -> running.maintenance().storage().engine()).orElseGet(() -> engineOfData(settings));
         var mode = settings.get(Setting.DISCOVERY_MODE);
-        boolean hasEngine = services(StorageEngine.class, null).stream()
+        boolean hasEngine = services(context, StorageEngine.class, null).stream()
                 .anyMatch(service -> engine.equals(service.getProperty(StorageEngine.NAME)));
         var cause = hasEngine
                 ? "for a quorum, its discovery or a stopped bundle; or it has failed: see the log"
@@ -95,7 +95,7 @@ final class PlatformVerb {
     }
 
     private <T> void choices(String kind, Class<T> port, String property, String chosen) {
-        var found = new ArrayList<>(services(port, null));
+        var found = new ArrayList<>(services(context, port, null));
         found.sort(Comparator.comparing(service -> String.valueOf(service.getProperty(property))));
         for (var service : found) {
             var name = String.valueOf(service.getProperty(property));
@@ -130,7 +130,7 @@ final class PlatformVerb {
      * Kvorum's launcher has a service with the jars of the plugin folders, and the problem of each or an empty text.
      */
     private void plugins() {
-        for (ServiceReference<?> service : services(Supplier.class, "(kvorum.plugins=true)")) {
+        for (ServiceReference<?> service : services(context, Supplier.class, "(kvorum.plugins=true)")) {
             var jars = (Map<?, ?>) ((Supplier<?>) context.getService(service)).get();
             context.ungetService(service);
             jars.forEach((jar, problem) -> plugin((Path) jar, problem.toString()));
@@ -198,7 +198,7 @@ final class PlatformVerb {
         return bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 
-    private <T> Collection<ServiceReference<T>> services(Class<T> type, @Nullable String filter) {
+    static <T> Collection<ServiceReference<T>> services(BundleContext context, Class<T> type, @Nullable String filter) {
         try {
             return context.getServiceReferences(type, filter);
         } catch (InvalidSyntaxException e) {

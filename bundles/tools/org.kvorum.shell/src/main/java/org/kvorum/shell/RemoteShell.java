@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -19,6 +20,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.config.MemberDefinitions;
 import org.kvorum.text.HostPort;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -37,7 +39,7 @@ import org.slf4j.LoggerFactory;
         immediate = true)
 public final class RemoteShell {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteShell.class);
-    private static final String PREFIX = "kvorum.config.";
+
     private static final int SESSIONS_MAX = 4;
     private static final String BUSY =
             "refused: " + SESSIONS_MAX + " sessions are open, or the process has too few free file descriptors\n";
@@ -62,11 +64,11 @@ public final class RemoteShell {
     public RemoteShell(BundleContext context, @Reference Sessions sessions, @Reference Environment environment) {
         this.sessions = sessions;
         this.environment = environment;
-        var address = property(context, Setting.SHELL_LISTEN.flag());
+        var address = property(context, Setting.SHELL_LISTEN);
         ServerSocket opened = null;
         if (!address.isEmpty()) {
-            var dataDirectory = Path.of(property(context, Setting.DATA_DIR.flag()));
-            var file = property(context, Setting.SHELL_TOKEN_FILE.flag());
+            var dataDirectory = Path.of(property(context, Setting.DATA_DIR));
+            var file = property(context, Setting.SHELL_TOKEN_FILE);
             var path = file.isEmpty()
                     ? MemberSettings.ownDirectory(dataDirectory).resolve(ShellToken.FILE)
                     : Path.of(file);
@@ -92,9 +94,8 @@ public final class RemoteShell {
         this.listener = opened;
     }
 
-    private static String property(BundleContext context, String flag) {
-        var value = context.getProperty(PREFIX + flag);
-        return value == null ? "" : value;
+    private static String property(BundleContext context, Setting<?> setting) {
+        return Objects.requireNonNullElse(context.getProperty(MemberDefinitions.PREFIX + setting.flag()), "");
     }
 
     private static ServerSocket listen(String address) throws IOException {

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.telemetry.Exposition;
+import org.kvorum.api.telemetry.MetricsSource;
+import org.kvorum.api.telemetry.Sample;
 
 /**
  * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix.
@@ -26,11 +26,9 @@ final class TopVerb {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long MIB = 1L << 20;
     private static final double KIB = 1024;
-    private static final Pattern SERIES = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");
-    private static final Pattern METHOD = Pattern.compile("grpc_method=\"(\\w+)\",grpc_service=\"([\\w.]+)\"");
 
     private final Member member;
-    private final Exposition exposition;
+    private final MetricsSource metrics;
     private final Ticker ticker;
     private Map<String, Double> handled = Map.of();
     private List<Usage> counted = List.of();
@@ -39,9 +37,9 @@ final class TopVerb {
     private long taken;
     private double seconds;
 
-    TopVerb(Member member, Exposition exposition, Ticker ticker) {
+    TopVerb(Member member, MetricsSource metrics, Ticker ticker) {
         this.member = member;
-        this.exposition = exposition;
+        this.metrics = metrics;
         this.ticker = ticker;
     }
 
@@ -125,18 +123,15 @@ final class TopVerb {
     private double take(Map<String, Double> rates) {
         var counts = new LinkedHashMap<String, Double>();
         double cpu = cpuSeconds;
-        for (var line : exposition.page(null).body().toStringUtf8().split("\n", -1)) {
-            var series = SERIES.matcher(line);
-            if (!series.matches()) {
-                continue;
-            }
-            if (series.group(1).equals("process_cpu_seconds_total")) {
-                cpu = Double.parseDouble(series.group(3));
-            } else if (series.group(1).equals("grpc_server_handled_total")) {
-                var method = METHOD.matcher(series.group(2));
-                if (method.find()) {
+        for (var family : metrics.snapshot().families()) {
+            for (var sample : family.samples()) {
+                if (sample instanceof Sample.Value series && family.name().equals("process_cpu_seconds_total")) {
+                    cpu = series.value();
+                } else if (sample instanceof Sample.Value series
+                        && family.name().equals("grpc_server_handled_total")) {
+                    var labels = series.labels();
                     counts.merge(
-                            method.group(2) + "/" + method.group(1), Double.parseDouble(series.group(3)), Double::sum);
+                            labels.get("grpc_service") + "/" + labels.get("grpc_method"), series.value(), Double::sum);
                 }
             }
         }

@@ -16,8 +16,7 @@ import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 
 final class CandidatesTest {
-    private final Targets targets =
-            new Targets(new MemberDefinitions(nothing(BundleContext.class)));
+    private final Targets targets = new Targets(new MemberDefinitions(nothing(BundleContext.class)));
     private final Candidates candidates = new Candidates(Commands.ofShell(), targets);
 
     @Test
