@@ -2,8 +2,8 @@
 package org.kvorum.junit;
 
 import java.lang.reflect.AnnotatedElement;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -15,8 +15,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * The JUnit extension of {@link KvorumTest}. It stores each cluster in the JUnit context that started it, where nested
- * contexts find it; it has no state of its own.
+ * The JUnit extension of {@link KvorumTest}. It stores a {@link KvorumExtension} in the JUnit context that started it,
+ * where nested contexts find it; it has no state of its own.
  */
 public final class AnnotatedClusters
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
@@ -25,8 +25,6 @@ public final class AnnotatedClusters
 
     /** Creates the extension. */
     public AnnotatedClusters() {}
-
-    private record Running(KvorumCluster cluster, Cleaning cleaning, AtomicBoolean used, String owner) {}
 
     @Override
     public void beforeAll(ExtensionContext context) {
@@ -37,8 +35,8 @@ public final class AnnotatedClusters
     public void beforeEach(ExtensionContext context) {
         annotation(context.getTestMethod()).ifPresent(wanted -> start(wanted, context));
         var running = running(context);
-        if (running != null && running.used().getAndSet(true)) {
-            running.cluster().clean(running.cleaning());
+        if (running != null) {
+            running.beforeEach(context);
         }
     }
 
@@ -66,35 +64,31 @@ public final class AnnotatedClusters
             }
             settings = settings.flag(flag.substring(0, equals), flag.substring(equals + 1));
         }
-        var running = new Running(
-                KvorumCluster.start(settings), settings.cleaning(), new AtomicBoolean(), context.getUniqueId());
+        var running = new KvorumExtension(settings);
+        running.startFor(context);
         context.getStore(NAMESPACE).put(RUNNING, running);
     }
 
-    private static @Nullable Running running(ExtensionContext context) {
-        return context.getStore(NAMESPACE).get(RUNNING, Running.class);
+    private static @Nullable KvorumExtension running(ExtensionContext context) {
+        return context.getStore(NAMESPACE).get(RUNNING, KvorumExtension.class);
     }
 
     private static void end(ExtensionContext context) {
         var running = running(context);
-        if (running != null && running.owner().equals(context.getUniqueId())) {
-            context.getStore(NAMESPACE).remove(RUNNING);
-            running.cluster().close();
+        if (running != null) {
+            running.endFor(context);
         }
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return running(context) != null
-                && Parameters.supported(parameter.getParameter().getParameterizedType());
+        var running = running(context);
+        return running != null && running.supportsParameter(parameter, context);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        var running = running(context);
-        if (running == null) {
-            throw new IllegalStateException("no cluster was started");
-        }
-        return Parameters.value(parameter.getParameter().getParameterizedType(), running.cluster());
+        return Objects.requireNonNull(running(context), "no cluster was started")
+                .resolveParameter(parameter, context);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.junit;
 
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public final class KvorumExtension
 
     private boolean used;
 
-    private KvorumExtension(ClusterSettings settings) {
+    KvorumExtension(ClusterSettings settings) {
         this.settings = settings;
     }
 
@@ -108,7 +110,7 @@ public final class KvorumExtension
         endFor(context);
     }
 
-    private void startFor(ExtensionContext context) {
+    void startFor(ExtensionContext context) {
         if (cluster == null) {
             cluster = KvorumCluster.start(settings);
             owner = context.getUniqueId();
@@ -116,7 +118,7 @@ public final class KvorumExtension
         }
     }
 
-    private void endFor(ExtensionContext context) {
+    void endFor(ExtensionContext context) {
         if (cluster != null && owner.equals(context.getUniqueId())) {
             cluster.close();
             cluster = null;
@@ -125,11 +127,22 @@ public final class KvorumExtension
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return Parameters.supported(parameter.getParameter().getParameterizedType());
+        var type = parameter.getParameter().getParameterizedType();
+        return type.equals(KvorumCluster.class) || type.equals(URI.class) || isListOfUris(type);
+    }
+
+    private static boolean isListOfUris(Type type) {
+        return type instanceof ParameterizedType list
+                && list.getRawType().equals(List.class)
+                && list.getActualTypeArguments()[0].equals(URI.class);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return Parameters.value(parameter.getParameter().getParameterizedType(), cluster());
+        var type = parameter.getParameter().getType();
+        if (type.equals(KvorumCluster.class)) {
+            return cluster();
+        }
+        return type.equals(URI.class) ? endpoint() : endpoints();
     }
 }

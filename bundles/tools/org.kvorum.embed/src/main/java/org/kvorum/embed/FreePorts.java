@@ -35,27 +35,22 @@ final class FreePorts {
 
     /** Returns the URLs with a port in each; all chosen ports are different. */
     static List<String> chosen(List<String> urls) {
-        var held = new ArrayList<ServerSocket>();
         try {
             var chosen = new ArrayList<String>();
             for (var url : urls) {
-                chosen.add(url.endsWith(":0") && url.startsWith("http") ? at(url, held) : url);
+                chosen.add(url.endsWith(":0") && url.startsWith("http") ? withPort(url) : url);
             }
             return chosen;
         } catch (IOException | IllegalArgumentException e) {
             throw new KvorumException("cannot listen on " + String.join(",", urls) + ": " + e.getMessage(), e);
-        } finally {
-            close(held);
         }
     }
 
-    private static String at(String url, List<ServerSocket> held) throws IOException {
+    private static String withPort(String url) throws IOException {
         var host = InetAddress.getByName(Url.ofMember(url).host());
         for (int tries = 1; ; tries++) {
-            try {
-                int port = next(host);
-                held.add(new ServerSocket(port, 1, host));
-                return url.substring(0, url.length() - 1) + port;
+            try (var socket = new ServerSocket(next(host), 1, host)) {
+                return url.substring(0, url.length() - 1) + socket.getLocalPort();
             } catch (BindException e) {
                 if (tries == TRIES_MAX) {
                     throw e;
@@ -75,15 +70,5 @@ final class FreePorts {
             }
         }
         return PORT_MIN + Math.floorMod(NEXT.getAndIncrement(), PORT_MAX - PORT_MIN);
-    }
-
-    private static void close(List<ServerSocket> held) {
-        for (var socket : held) {
-            try {
-                socket.close();
-            } catch (IOException e) {
-                throw new KvorumException("cannot release a port: " + e.getMessage(), e);
-            }
-        }
     }
 }

@@ -54,7 +54,7 @@ public final class KvorumConfig {
             }
         }
         var wanted = members.stream()
-                .map(member -> member.flags.getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "http://127.0.0.1:0"))
+                .map(member -> member.text(Setting.LISTEN_PEER_URLS, "http://127.0.0.1:0"))
                 .toList();
         var peerUrls = FreePorts.chosen(wanted);
         var cluster = IntStream.range(0, peerUrls.size())
@@ -82,8 +82,8 @@ public final class KvorumConfig {
         return flag("name", name);
     }
 
-    private String name() {
-        return flags.getOrDefault(Setting.NAME.flag(), Setting.NAME.byDefault());
+    String name() {
+        return text(Setting.NAME, Setting.NAME.byDefault());
     }
 
     /** Sets the URLs for clients, as in {@code http://127.0.0.1:2379}. Port 0 selects a free port at the start. */
@@ -139,8 +139,13 @@ public final class KvorumConfig {
         return onFailure;
     }
 
+    /** Returns the text of a flag, or another text if the flag is not set. */
+    String text(Setting<?> setting, String otherwise) {
+        return flags.getOrDefault(setting.flag(), otherwise);
+    }
+
     /** Sets a flag unless it is set already. */
-    KvorumConfig orElse(String name, String value) {
-        return flags.containsKey(name) ? this : flag(name, value);
+    KvorumConfig orElse(Setting<?> setting, String value) {
+        return flag(setting.flag(), text(setting, value));
     }
 }

@@ -22,36 +22,22 @@ final class Settings {
 
     /** Returns the settings with the defaults of an embedded server, and with a port in each URL. */
     static KvorumConfig completed(KvorumConfig config) {
-        var withPorts = withFreePorts(
-                withFreePorts(
-                                config.orElse(Setting.LISTEN_CLIENT_URLS.flag(), "http://127.0.0.1:0"),
-                                Setting.LISTEN_CLIENT_URLS.flag())
-                        .orElse(Setting.LISTEN_PEER_URLS.flag(), ""),
-                Setting.LISTEN_PEER_URLS.flag());
-        var clients = withPorts.flags().getOrDefault(Setting.LISTEN_CLIENT_URLS.flag(), "");
-        var peers = withPorts.flags().getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "");
-        var complete = withPorts.orElse(Setting.ADVERTISE_CLIENT_URLS.flag(), clients);
+        var clients = FreePorts.chosen(config.text(Setting.LISTEN_CLIENT_URLS, "http://127.0.0.1:0"));
+        var peers = FreePorts.chosen(config.text(Setting.LISTEN_PEER_URLS, ""));
+        var complete = config.clientUrls(clients).peerUrls(peers).orElse(Setting.ADVERTISE_CLIENT_URLS, clients);
         return peers.isEmpty()
                 ? complete
-                : withInitialCluster(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), peers));
+                : withInitialCluster(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS, peers));
     }
 
     /** Makes the member found a cluster of its own if no other founders are configured. */
     private static KvorumConfig withInitialCluster(KvorumConfig config) {
-        var flags = config.flags();
-        if (flags.keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
+        if (config.flags().keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
             return config;
         }
-        var name = flags.getOrDefault(Setting.NAME.flag(), Setting.NAME.byDefault());
-        var urls = flags.getOrDefault(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), "")
-                .split(",", -1);
-        return config.orElse(
-                Setting.INITIAL_CLUSTER.flag(),
-                Arrays.stream(urls).map(url -> name + "=" + url).collect(Collectors.joining(",")));
-    }
-
-    private static KvorumConfig withFreePorts(KvorumConfig config, String flag) {
-        return config.flag(flag, FreePorts.chosen(config.flags().getOrDefault(flag, "")));
+        var urls = config.text(Setting.INITIAL_ADVERTISE_PEER_URLS, "").split(",", -1);
+        var founders = Arrays.stream(urls).map(url -> config.name() + "=" + url);
+        return config.orElse(Setting.INITIAL_CLUSTER, founders.collect(Collectors.joining(",")));
     }
 
     /**
@@ -67,9 +53,7 @@ final class Settings {
         if (outcome instanceof Outcome.Run run) {
             run.notices().forEach(Settings::log);
             // On a command line, empty URLs mean the default.
-            return config.flags()
-                            .getOrDefault(Setting.LISTEN_PEER_URLS.flag(), "")
-                            .isEmpty()
+            return config.text(Setting.LISTEN_PEER_URLS, "").isEmpty()
                     ? run.settings().with(Setting.LISTEN_PEER_URLS, List.of())
                     : run.settings();
         }
