@@ -61,19 +61,13 @@ final class Access {
 
     /** Returns the headers of all answers. */
     static Map<String, String> headers(String scriptHash) {
-        return Map.of(
-                "Content-Security-Policy",
-                POLICY.replace("HASH", scriptHash),
-                "X-Content-Type-Options",
-                "nosniff",
-                "X-Frame-Options",
-                "DENY",
-                "Referrer-Policy",
-                "no-referrer",
-                "Cross-Origin-Resource-Policy",
-                "same-origin",
-                "Cache-Control",
-                "no-cache");
+        return Map.ofEntries(
+                Map.entry("Content-Security-Policy", POLICY.replace("HASH", scriptHash)),
+                Map.entry("X-Content-Type-Options", "nosniff"),
+                Map.entry("X-Frame-Options", "DENY"),
+                Map.entry("Referrer-Policy", "no-referrer"),
+                Map.entry("Cross-Origin-Resource-Policy", "same-origin"),
+                Map.entry("Cache-Control", "no-cache"));
     }
 
     static WebResponse json(JsonElement body) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
+import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -59,29 +61,20 @@ final class Assets {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        var map = new StringBuilder("{\"imports\":{");
-        versions.stringPropertyNames().stream().sorted().forEach(name -> map.append(
-                        map.charAt(map.length() - 1) == '{' ? "" : ",")
-                .append('"')
-                .append(name)
-                .append("\":\"" + Console.PATH + LIBRARIES)
-                .append(versions.getProperty(name))
-                .append('"'));
-        return map.append("}}").toString();
+        var imports = new JsonObject();
+        for (var name : new TreeSet<>(versions.stringPropertyNames())) {
+            imports.addProperty(name, Console.PATH + LIBRARIES + versions.getProperty(name));
+        }
+        return "{\"imports\":" + imports + "}";
     }
 
     WebResponse answer(String path, WebRequest request) {
         if (path.isEmpty()) {
             return new WebResponse(308, "", Map.of("Location", Console.PATH + "/"), Bytes.EMPTY);
         }
-        var file = known.get(path);
+        var file = known.computeIfAbsent(path, first -> read(path).orElse(null));
         if (file == null) {
-            var read = read(path);
-            if (read.isEmpty()) {
-                return WebResponse.text(404, "no such page\n");
-            }
-            file = read.get();
-            known.put(path, file);
+            return WebResponse.text(404, "no such page\n");
         }
         var headers = new HashMap<>(Access.headers(importMapHash));
         headers.put("ETag", file.tag());
@@ -98,22 +91,20 @@ final class Assets {
     }
 
     private Optional<Asset> read(String path) {
-        if (!NAME.matcher(path).matches() || path.contains("..")) {
-            return Optional.empty();
-        }
         var name = path.endsWith("/") ? path + "index.html" : path;
         var type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
-        if (type == null) {
+        if (!NAME.matcher(path).matches() || path.contains("..") || type == null) {
             return Optional.empty();
         }
-        return content(name).map(bytes -> {
-            var text = name.endsWith(".html")
-                    ? new String(bytes, StandardCharsets.UTF_8)
-                            .replace("IMPORT_MAP", importMap)
-                            .getBytes(StandardCharsets.UTF_8)
-                    : bytes;
-            return new Asset('"' + base64Hash(text) + '"', type, compress(text));
-        });
+        return content(name)
+                .map(bytes -> name.endsWith(".html") ? withImportMap(bytes) : bytes)
+                .map(bytes -> new Asset('"' + base64Hash(bytes) + '"', type, compress(bytes)));
+    }
+
+    private byte[] withImportMap(byte[] page) {
+        return new String(page, StandardCharsets.UTF_8)
+                .replace("IMPORT_MAP", importMap)
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static Optional<byte[]> content(String name) {

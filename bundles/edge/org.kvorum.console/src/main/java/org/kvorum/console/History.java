@@ -131,22 +131,16 @@ final class History implements AutoCloseable {
     }
 
     private JsonObject since(Reader reader) {
-        long time = reader.seen;
+        var newer = samples.stream().filter(sample -> sample.time > reader.seen).toList();
         var times = new JsonArray();
+        newer.forEach(sample -> times.add(sample.time));
         var values = new JsonObject();
         for (int i = 0; i < Series.ALL.size(); i++) {
             var column = new JsonArray();
-            for (var sample : samples) {
-                if (sample.time > time) {
-                    column.add(sample.values[i]);
-                }
+            for (var sample : newer) {
+                column.add(sample.values[i]);
             }
             values.add(Series.ALL.get(i).label(), column);
-        }
-        for (var sample : samples) {
-            if (sample.time > time) {
-                times.add(sample.time);
-            }
         }
         var all = new JsonObject();
         all.add("times", times);

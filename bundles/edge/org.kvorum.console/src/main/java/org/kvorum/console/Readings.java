@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.kvorum.api.telemetry.MetricFamily;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.telemetry.Sample;
@@ -48,48 +49,33 @@ final class Readings {
 
     /** Returns a quantile in milliseconds of the times that were recorded since then; 0 if there are none. */
     double quantile(Readings before, String name, double quantile) {
-        var now = buckets(name);
-        var then = before.buckets(name);
-        var counts = new ArrayList<Sample.Bucket>();
-        for (int i = 0; i < now.size(); i++) {
-            long old = i < then.size() ? then.get(i).count() : 0;
-            counts.add(new Sample.Bucket(now.get(i).upperBound(), now.get(i).count() - old));
-        }
-        long count = counts.isEmpty() ? 0 : counts.get(counts.size() - 1).count();
+        var counts = buckets(name);
+        before.buckets(name).forEach((bound, old) -> counts.computeIfPresent(bound, (same, now) -> now - old));
+        long count = counts.isEmpty() ? 0 : counts.lastEntry().getValue();
         if (count <= 0) {
             return 0;
         }
         double wanted = quantile * count;
         double lower = 0;
         long below = 0;
-        for (var bucket : counts) {
-            if (bucket.count() >= wanted) {
-                boolean last = Double.isInfinite(bucket.upperBound());
-                double part = (wanted - below) / (bucket.count() - below);
-                return MILLIS * (last ? lower : lower + part * (bucket.upperBound() - lower));
+        for (var bucket : counts.entrySet()) {
+            double upper = bucket.getKey();
+            if (bucket.getValue() >= wanted) {
+                double part = (wanted - below) / (bucket.getValue() - below);
+                return MILLIS * (Double.isInfinite(upper) ? lower : lower + part * (upper - lower));
             }
-            lower = bucket.upperBound();
-            below = bucket.count();
+            lower = upper;
+            below = bucket.getValue();
         }
         return MILLIS * lower;
     }
 
-    /** Returns the buckets over all labels. */
-    private List<Sample.Bucket> buckets(String name) {
-        var sums = new ArrayList<Sample.Bucket>();
+    /** Returns the counts over all labels, by the upper bounds of the buckets. */
+    private NavigableMap<Double, Long> buckets(String name) {
+        var sums = new TreeMap<Double, Long>();
         for (var sample : samples(name)) {
             if (sample instanceof Sample.Distribution distribution) {
-                for (int i = 0; i < distribution.buckets().size(); i++) {
-                    var bucket = distribution.buckets().get(i);
-                    if (i == sums.size()) {
-                        sums.add(bucket);
-                    } else {
-                        sums.set(
-                                i,
-                                new Sample.Bucket(
-                                        bucket.upperBound(), sums.get(i).count() + bucket.count()));
-                    }
-                }
+                distribution.buckets().forEach(bucket -> sums.merge(bucket.upperBound(), bucket.count(), Long::sum));
             }
         }
         return sums;

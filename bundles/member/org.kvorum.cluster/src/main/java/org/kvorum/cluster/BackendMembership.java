@@ -4,7 +4,6 @@ package org.kvorum.cluster;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -391,7 +390,7 @@ final class BackendMembership implements Membership {
     private static void addIds(JsonObject json, String name, Collection<Long> ids) {
         if (!ids.isEmpty()) {
             var numbers = new JsonArray();
-            ids.forEach(id -> numbers.add(new BigInteger(Long.toUnsignedString(id))));
+            ids.forEach(id -> numbers.add(MemberJson.number(id)));
             json.add(name, numbers);
         }
     }

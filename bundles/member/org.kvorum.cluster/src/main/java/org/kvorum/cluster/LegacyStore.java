@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cluster;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -9,6 +8,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -91,7 +91,7 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
 
     private static String raftAttributes(MemberInfo member) {
         var json = new JsonObject();
-        json.add("peerURLs", array(member.peerUrls()));
+        json.add("peerURLs", MemberJson.array(member.peerUrls()));
         if (member.learner()) {
             json.addProperty("isLearner", true);
         }
@@ -101,14 +101,8 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
     private static String attributes(MemberInfo member) {
         var json = new JsonObject();
         json.addProperty("name", member.name());
-        json.add("clientURLs", array(member.clientUrls()));
+        json.add("clientURLs", MemberJson.array(member.clientUrls()));
         return json.toString();
-    }
-
-    private static JsonArray array(List<String> values) {
-        var array = new JsonArray();
-        values.forEach(array::add);
-        return array;
     }
 
     private static JsonObject directory(String path, JsonObject children) {
@@ -131,24 +125,12 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
     }
 
     /** The array must have {@code HISTORY_CAPACITY} elements, because etcd reads up to the capacity without a check. */
-    private static JsonObject emptyHub() {
-        var events = new JsonArray(HISTORY_CAPACITY);
-        for (int i = 0; i < HISTORY_CAPACITY; i++) {
-            events.add(JsonNull.INSTANCE);
-        }
-        var queue = new JsonObject();
-        queue.add("Events", events);
-        queue.addProperty("Size", 0);
-        queue.addProperty("Front", 0);
-        queue.addProperty("Back", 0);
-        queue.addProperty("Capacity", HISTORY_CAPACITY);
-        var history = new JsonObject();
-        history.add("Queue", queue);
-        history.addProperty("StartIndex", 0);
-        history.addProperty("LastIndex", 0);
-        var hub = new JsonObject();
-        hub.add("EventHistory", history);
-        return hub;
+    private static JsonElement emptyHub() {
+        var events = Collections.nCopies(HISTORY_CAPACITY, "null");
+        return JsonParser.parseString("""
+                {"EventHistory": {
+                  "Queue": {"Events": %s, "Size": 0, "Front": 0, "Back": 0, "Capacity": %s},
+                  "StartIndex": 0, "LastIndex": 0}}""".formatted(events, HISTORY_CAPACITY));
     }
 
     // ------------------------------------------------------------ reading

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cluster;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
 import java.io.StringReader;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.member.MemberInfo;
@@ -50,41 +51,33 @@ record MemberJson(MemberInfo member, boolean promote) {
 
     /** Returns the JSON with the fields in etcd's order. */
     Bytes encode() {
-        var text = new StringWriter();
-        try (var out = new JsonWriter(text)) {
-            out.beginObject();
-            out.name("id").jsonValue(Long.toUnsignedString(member.id()));
-            out.name("peerURLs");
-            if (promote) {
-                out.nullValue();
-            } else {
-                write(out, member.peerUrls());
-            }
-            if (member.learner()) {
-                out.name("isLearner").value(true);
-            }
-            if (!member.name().isEmpty()) {
-                out.name("name").value(member.name());
-            }
-            if (!member.clientUrls().isEmpty()) {
-                write(out.name("clientURLs"), member.clientUrls());
-            }
-            if (promote) {
-                out.name("isPromote").value(true);
-            }
-            out.endObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException("a StringWriter does not fail", e);
+        var json = new JsonObject();
+        json.addProperty("id", number(member.id()));
+        json.add("peerURLs", promote ? JsonNull.INSTANCE : array(member.peerUrls()));
+        if (member.learner()) {
+            json.addProperty("isLearner", true);
         }
-        return Bytes.utf8(text.toString());
+        if (!member.name().isEmpty()) {
+            json.addProperty("name", member.name());
+        }
+        if (!member.clientUrls().isEmpty()) {
+            json.add("clientURLs", array(member.clientUrls()));
+        }
+        if (promote) {
+            json.addProperty("isPromote", true);
+        }
+        return Bytes.utf8(json.toString());
     }
 
-    private static void write(JsonWriter out, List<String> values) throws IOException {
-        out.beginArray();
-        for (var value : values) {
-            out.value(value);
-        }
-        out.endArray();
+    /** Returns an id as the unsigned number that etcd writes. */
+    static BigInteger number(long id) {
+        return new BigInteger(Long.toUnsignedString(id));
+    }
+
+    static JsonArray array(List<String> values) {
+        var array = new JsonArray();
+        values.forEach(array::add);
+        return array;
     }
 
     private static List<String> strings(JsonReader in) throws IOException {

@@ -125,11 +125,7 @@ public final class Main {
     private static void run(SettingsReader reader, Outcome.Run run, LifecycleListener listener)
             throws InterruptedException {
         var config = run.settings();
-        var unwritable = LogFiles.unwritable(config.get(Setting.LOG_OUTPUTS));
-        if (unwritable.isPresent()) {
-            log(new Notice(Notice.Level.FATAL, "couldn't open sink", Map.of("error", unwritable.get())));
-            System.exit(REFUSED);
-        }
+        LogFiles.unwritable(config.get(Setting.LOG_OUTPUTS)).ifPresent(error -> refuse("couldn't open sink", error));
         System.setProperty("kvorum.log.level", config.get(Setting.LOG_LEVEL));
         System.setProperty("kvorum.log.outputs", config.text(Setting.LOG_OUTPUTS));
         System.setProperty("kvorum.log.format", config.get(Setting.LOG_FORMAT));
@@ -141,11 +137,7 @@ public final class Main {
         captureOutput();
         run.notices().forEach(Main::log);
         log(new Notice(Notice.Level.INFO, "starting an etcd server", VersionText.fields(reader.dump(config))));
-        var unavailable = ClientPorts.unavailable(config);
-        if (unavailable.isPresent()) {
-            log(new Notice(Notice.Level.FATAL, "failed to listen for clients", Map.of("error", unavailable.get())));
-            System.exit(REFUSED);
-        }
+        ClientPorts.unavailable(config).ifPresent(error -> refuse("failed to listen for clients", error));
         warnIfReadableByOthers(Path.of(config.get(Setting.DATA_DIR)));
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
@@ -159,9 +151,14 @@ public final class Main {
             System.exit(0);
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member
-            log(new Notice(Notice.Level.FATAL, "failed to start the framework", Map.of("error", e.toString())));
-            System.exit(REFUSED);
+            refuse("failed to start the framework", e.toString());
         }
+    }
+
+    /** Logs why the member cannot run, and exits. */
+    private static void refuse(String message, String error) {
+        log(new Notice(Notice.Level.FATAL, message, Map.of("error", error)));
+        System.exit(REFUSED);
     }
 
     /** Warns early, because the kernel kills a process without a message when the memory is used up. */

@@ -37,87 +37,13 @@ import org.kvorum.tls.Pem;
 
 /** The kinds of keys that sign tokens. */
 enum KeyKind {
-    SECRET {
-        /** A shorter key gives the same hash if zeros are appended, which the library needs. */
-        private static final int BYTES_MIN = 64;
+    SECRET,
+    RSA,
+    EC,
+    ED;
 
-        @Override
-        Pair pair(byte[] file, boolean isPrivate) {
-            return secret("", file);
-        }
-
-        private Pair secret(String id, byte[] secret) {
-            var key = new SecretKeySpec(Arrays.copyOf(secret, Math.max(BYTES_MIN, secret.length)), "HMAC");
-            return new Pair(id, key, key);
-        }
-
-        @Override
-        @Nullable
-        Pair pair(String id, JWK key) {
-            return key instanceof OctetSequenceKey octets ? secret(id, octets.toByteArray()) : null;
-        }
-
-        @Override
-        JWSSigner signer(Key key) throws JOSEException {
-            return new MACSigner(key.getEncoded());
-        }
-
-        @Override
-        JWSVerifier verifier(Key key) throws JOSEException {
-            return new MACVerifier(key.getEncoded());
-        }
-    },
-    RSA {
-        @Override
-        @Nullable
-        Pair pair(String id, JWK key) throws JOSEException {
-            return key instanceof RSAKey rsa ? new Pair(id, rsa.toPrivateKey(), rsa.toRSAPublicKey()) : null;
-        }
-
-        @Override
-        JWSSigner signer(Key key) {
-            return new RSASSASigner((PrivateKey) key, Set.of(AllowWeakRSAKey.getInstance()));
-        }
-
-        @Override
-        JWSVerifier verifier(Key key) {
-            return new RSASSAVerifier((RSAPublicKey) key);
-        }
-    },
-    EC {
-        @Override
-        @Nullable
-        Pair pair(String id, JWK key) throws JOSEException {
-            return key instanceof ECKey ec ? new Pair(id, ec.toPrivateKey(), ec.toECPublicKey()) : null;
-        }
-
-        @Override
-        JWSSigner signer(Key key) throws JOSEException {
-            return new ECDSASigner((ECPrivateKey) key);
-        }
-
-        @Override
-        JWSVerifier verifier(Key key) throws JOSEException {
-            return new ECDSAVerifier((ECPublicKey) key);
-        }
-    },
-    ED {
-        @Override
-        @Nullable
-        Pair pair(String id, JWK key) throws GeneralSecurityException {
-            return key instanceof OctetKeyPair pair ? Ed25519.pair(id, pair) : null;
-        }
-
-        @Override
-        JWSSigner signer(Key key) {
-            return new Ed25519.Signer((PrivateKey) key);
-        }
-
-        @Override
-        JWSVerifier verifier(Key key) {
-            return new Ed25519.Verifier((PublicKey) key);
-        }
-    };
+    /** A shorter secret gives the same hash if zeros are appended, which the library needs. */
+    private static final int SECRET_BYTES_MIN = 64;
 
     /**
      * A key.
@@ -139,6 +65,9 @@ enum KeyKind {
 
     /** Reads a key from the content of a file. */
     Pair pair(byte[] file, boolean isPrivate) throws GeneralSecurityException {
+        if (this == SECRET) {
+            return secret("", file);
+        }
         if (!isPrivate) {
             return new Pair("", null, checked(Pem.publicKey(file)));
         }
@@ -177,9 +106,35 @@ enum KeyKind {
     }
 
     /** Returns a key of a set, or {@code null} if it is of another kind. */
-    abstract @Nullable Pair pair(String id, JWK key) throws JOSEException, GeneralSecurityException;
+    private @Nullable Pair pair(String id, JWK key) throws JOSEException, GeneralSecurityException {
+        return switch (this) {
+            case SECRET -> key instanceof OctetSequenceKey octets ? secret(id, octets.toByteArray()) : null;
+            case RSA -> key instanceof RSAKey rsa ? new Pair(id, rsa.toPrivateKey(), rsa.toRSAPublicKey()) : null;
+            case EC -> key instanceof ECKey ec ? new Pair(id, ec.toPrivateKey(), ec.toECPublicKey()) : null;
+            case ED -> key instanceof OctetKeyPair pair ? Ed25519.pair(id, pair) : null;
+        };
+    }
 
-    abstract JWSSigner signer(Key key) throws JOSEException;
+    private static Pair secret(String id, byte[] secret) {
+        var key = new SecretKeySpec(Arrays.copyOf(secret, Math.max(SECRET_BYTES_MIN, secret.length)), "HMAC");
+        return new Pair(id, key, key);
+    }
 
-    abstract JWSVerifier verifier(Key key) throws JOSEException;
+    JWSSigner signer(Key key) throws JOSEException {
+        return switch (this) {
+            case SECRET -> new MACSigner(key.getEncoded());
+            case RSA -> new RSASSASigner((PrivateKey) key, Set.of(AllowWeakRSAKey.getInstance()));
+            case EC -> new ECDSASigner((ECPrivateKey) key);
+            case ED -> new Ed25519.Signer((PrivateKey) key);
+        };
+    }
+
+    JWSVerifier verifier(Key key) throws JOSEException {
+        return switch (this) {
+            case SECRET -> new MACVerifier(key.getEncoded());
+            case RSA -> new RSASSAVerifier((RSAPublicKey) key);
+            case EC -> new ECDSAVerifier((ECPublicKey) key);
+            case ED -> new Ed25519.Verifier((PublicKey) key);
+        };
+    }
 }

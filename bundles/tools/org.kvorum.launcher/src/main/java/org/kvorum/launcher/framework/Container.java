@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -111,10 +111,10 @@ public final class Container {
      * thread that did not start.
      */
     private static void requireThreads() {
-        var end = new CountDownLatch(1);
+        var end = new Semaphore(0);
         try {
             for (int i = 0; i < THREADS_LEFT_MIN; i++) {
-                new Thread(() -> awaitQuietly(end), "kvorum-probe").start();
+                new Thread(end::acquireUninterruptibly, "kvorum-probe").start();
             }
         } catch (OutOfMemoryError e) {
             throw new IllegalStateException(
@@ -122,15 +122,7 @@ public final class Container {
                             + " container (ulimit -u, TasksMax, pids.max)",
                     e);
         } finally {
-            end.countDown();
-        }
-    }
-
-    private static void awaitQuietly(CountDownLatch end) {
-        try {
-            end.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            end.release(THREADS_LEFT_MIN);
         }
     }
 

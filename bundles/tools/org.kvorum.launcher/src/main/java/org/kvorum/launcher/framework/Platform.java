@@ -58,26 +58,20 @@ final class Platform {
         var configurations = settings.get(Setting.CONFIG_DIR);
         var folder = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
         boolean watched = Files.isDirectory(folder) && isSafe(folder);
-        return Map.of(
-                "felix.cm.dir",
-                settings.ownDirectory().resolve("config").toAbsolutePath().toString(),
-                "felix.fileinstall.dir",
-                // without a folder, it would watch "load" in the working directory
-                (watched ? folder.toAbsolutePath() : scratch.resolve("none")).toString(),
+        var store = settings.ownDirectory().resolve("config").toAbsolutePath();
+        // without a folder, it would watch "load" in the working directory
+        var source = watched ? folder.toAbsolutePath() : scratch.resolve("none");
+        return Map.ofEntries(
+                Map.entry("felix.cm.dir", store.toString()),
+                Map.entry("felix.fileinstall.dir", source.toString()),
                 // by default, each start creates folders with random names, and tries forever if that fails
-                "felix.fileinstall.tmpdir",
-                scratch.toString(),
-                "felix.fileinstall.filter",
-                filter(watched ? unsafeFiles(folder) : List.of()),
-                "felix.fileinstall.poll",
-                "1000",
-                "felix.fileinstall.noInitialDelay",
-                "true",
+                Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
+                Map.entry("felix.fileinstall.filter", filter(watched ? unsafeFiles(folder) : List.of())),
+                Map.entry("felix.fileinstall.poll", "1000"),
+                Map.entry("felix.fileinstall.noInitialDelay", "true"),
                 // the files belong to the operator, so do not write them
-                "felix.fileinstall.enableConfigSave",
-                "false",
-                "felix.fileinstall.log.level",
-                "1");
+                Map.entry("felix.fileinstall.enableConfigSave", "false"),
+                Map.entry("felix.fileinstall.log.level", "1"));
     }
 
     private boolean isSafe(Path path) {

@@ -17,6 +17,7 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * A jar in a plugin folder, and its bundle. Each method logs what has happened. The framework gets a copy, so the jar
@@ -31,6 +32,8 @@ final class PluginFile {
 
     /** How long other plugins wait for the code of this one. It may still start later. */
     private static final long TIMEOUT_MILLIS = 10_000;
+
+    private static final String REPLACE = "replace the jar, or delete it";
 
     private final Path jar;
     private final TrustedPaths trust;
@@ -129,25 +132,18 @@ final class PluginFile {
             var old = bundle().orElse(null);
             if (old == null) {
                 bundle = context.installBundle(jar.toUri().toString(), content);
-                log(bundle, "installed plugin");
+                about(bundle).log("installed plugin");
             } else {
                 var before = old.getVersion();
                 old.stop(Bundle.STOP_TRANSIENT);
                 old.update(content);
-                LOG.atInfo()
-                        .addKeyValue("jar", jar)
-                        .addKeyValue("bundle", old.getSymbolicName())
-                        .addKeyValue("version", old.getVersion())
-                        .addKeyValue("previous-version", before)
-                        .log("updated plugin");
+                about(old).addKeyValue("previous-version", before).log("updated plugin");
             }
         } catch (BundleException | IOException e) {
             boolean twin =
                     e instanceof BundleException refused && refused.getType() == BundleException.DUPLICATE_BUNDLE_ERROR;
             return refuse(
-                    reason(e),
-                    twin ? "this bundle is installed already: delete one of its jars" : "replace the jar, or delete it",
-                    changed);
+                    reason(e), twin ? "this bundle is installed already: delete one of its jars" : REPLACE, changed);
         }
         refusal = "";
         failure = "";
@@ -205,13 +201,9 @@ final class PluginFile {
         try {
             installed.start(Bundle.START_TRANSIENT);
             failure = "";
-            log(installed, "started plugin");
+            about(installed).log("started plugin");
             for (var component : FailedComponents.of(installed, context)) {
-                LOG.atWarn()
-                        .addKeyValue("jar", jar)
-                        .addKeyValue("reason", component)
-                        .addKeyValue("hint", "replace the jar, or delete it")
-                        .log("a component of the plugin has failed");
+                warn("a component of the plugin has failed", component, REPLACE);
             }
         } catch (BundleException e) {
             var missing = PACKAGE.matcher(String.valueOf(e.getMessage()));
@@ -226,7 +218,7 @@ final class PluginFile {
                         reason,
                         lacksPackage
                                 ? "add the bundle with that package to the folder; the plugin then starts by itself"
-                                : "replace the jar, or delete it");
+                                : REPLACE);
             }
             failure = reason;
         } catch (RuntimeException e) {
@@ -248,30 +240,29 @@ final class PluginFile {
                 throw new BundleException("its start does not end");
             }
             installed.uninstall();
-            log(installed, "removed plugin");
+            about(installed).log("removed plugin");
         } catch (BundleException e) {
-            LOG.atWarn()
-                    .addKeyValue("jar", jar)
-                    .addKeyValue("reason", reason(e))
-                    .addKeyValue("hint", "restart the process")
-                    .log("plugin could not be removed");
+            warn("plugin could not be removed", reason(e), "restart the process");
         }
     }
 
-    private void log(Bundle installed, String message) {
-        LOG.atInfo()
+    private LoggingEventBuilder about(Bundle installed) {
+        return LOG.atInfo()
                 .addKeyValue("jar", jar)
                 .addKeyValue("bundle", installed.getSymbolicName())
-                .addKeyValue("version", installed.getVersion())
-                .log(message);
+                .addKeyValue("version", installed.getVersion());
     }
 
     private void warn(String reason, String hint) {
+        warn("plugin could not be loaded", reason, hint);
+    }
+
+    private void warn(String message, String reason, String hint) {
         LOG.atWarn()
                 .addKeyValue("jar", jar)
                 .addKeyValue("reason", reason)
                 .addKeyValue("hint", hint)
-                .log("plugin could not be loaded");
+                .log(message);
     }
 
     /** Returns the message with that of the cause, which often has the framework's explanation. */
