@@ -15,7 +15,6 @@ import org.kvorum.client.spi.LockQueue;
 
 /** {@code v3electionpb.Election}: the oldest key below the name leads, and its value is what the leader proclaims. */
 public final class ElectionService extends QueueService {
-
     /** Creates the service. */
     public ElectionService(Member member, Environment environment) {
         super(member, environment);

@@ -17,7 +17,6 @@ import org.kvorum.command.KeyRange;
 
 /** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
 public final class LockService extends QueueService {
-
     /** Creates the service. */
     public LockService(Member member, Environment environment) {
         super(member, environment);

@@ -92,7 +92,7 @@ class DecodersTest {
             "leasepb.LeaseInternalRequest transport.net.LeaseMessages readInternal",
             "leasepb.LeaseInternalResponse transport.net.LeaseMessages readAlive",
             "walpb.Snapshot wal.SnapshotRecord decode",
-            "etcdserverpb.Metadata server.Identity decode",
+            "etcdserverpb.Metadata server.start.Identity decode",
             "etcdserverpb.AlarmMember server.apply.Alarms decode",
             "authpb.User auth.User decode",
             "authpb.Role auth.Role decode",
@@ -114,6 +114,7 @@ class DecodersTest {
             "MaintenanceService",
             "SnapshotStream",
             "WatchRequest",
+            "WatchCreate",
             // only counts the elements of a request: MemoryEdgeTest
             "RequestBytes",
             "LeaderKey",
@@ -126,6 +127,16 @@ class DecodersTest {
             "LeaseCheckpoint",
             "LegacyRequest",
             "MessageCodec",
+            // The client's side: these read the answers of a server, or the requests of their own process.
+            "ClusterWatches",
+            "HubSource",
+            "Messages",
+            "RemoteKeyValue",
+            "RemoteLeases",
+            "ResumingWatch",
+            "RpcClient",
+            "Tokens",
+            "WatchResponse",
             // These read only what Kvorum has written, or only look for damage.
             "BackendImage",
             "SnapshotFiles",

@@ -23,7 +23,6 @@ import org.kvorum.rpc.call.MemberGate;
 
 /** {@code etcdserverpb.Watch}. */
 public final class WatchService extends MemberService {
-
     private final WatchTimes times;
     private final FailPoints failPoints;
 
