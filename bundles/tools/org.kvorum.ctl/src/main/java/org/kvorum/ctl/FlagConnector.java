@@ -90,7 +90,8 @@ record FlagConnector(Host host, Streams streams) implements Connector {
         if (!domain.isEmpty()) {
             try {
                 return NameServer.ofSystem()
-                        .clientEndpoints(domain, flags.text("discovery-srv-name"), flags.is("insecure-discovery"), this::ignored)
+                        .clientEndpoints(
+                                domain, flags.text("discovery-srv-name"), flags.is("insecure-discovery"), this::ignored)
                         .stream()
                         .map(NameServer.ClientEndpoint::url)
                         .toList();

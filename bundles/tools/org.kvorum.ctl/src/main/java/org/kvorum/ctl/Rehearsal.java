@@ -37,7 +37,9 @@ final class Rehearsal {
         Path pem = Files.createTempFile("kvorumctl", ".pem");
         Path key = Files.createTempFile("kvorumctl", ".key");
         try (var server = RehearsalServer.secure(pem, key)) {
-            run(List.of("get", "key", "--cacert=" + pem, "--cert=" + pem, "--key=" + key), "--endpoints=" + server.endpoint());
+            run(
+                    List.of("get", "key", "--cacert=" + pem, "--cert=" + pem, "--key=" + key),
+                    "--endpoints=" + server.endpoint());
         } finally {
             Files.delete(pem);
             Files.delete(key);

@@ -64,7 +64,8 @@ final class RehearsalServer implements AutoCloseable {
         var generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         var pair = generator.generateKeyPair();
-        var certificate = CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate(pair)));
+        var certificate = CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(certificate(pair)));
         Files.writeString(certificateFile, pem("CERTIFICATE", certificate.getEncoded()));
         Files.writeString(keyFile, pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
         var store = KeyStore.getInstance("JKS");
@@ -88,7 +89,10 @@ final class RehearsalServer implements AutoCloseable {
     private static byte[] certificate(KeyPair pair) throws GeneralSecurityException {
         var hex = HexFormat.of();
         // version 3, serial number 1
-        var signed = der("30", "a003020102020101" + ALGORITHM + NAME + VALIDITY + NAME + hex.formatHex(pair.getPublic().getEncoded()) + EXTENSIONS);
+        var signed = der(
+                "30",
+                "a003020102020101" + ALGORITHM + NAME + VALIDITY + NAME
+                        + hex.formatHex(pair.getPublic().getEncoded()) + EXTENSIONS);
         var signer = Signature.getInstance("SHA256withECDSA");
         signer.initSign(pair.getPrivate());
         signer.update(hex.parseHex(signed));
@@ -101,7 +105,8 @@ final class RehearsalServer implements AutoCloseable {
     }
 
     private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type + "-----\n";
+        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type
+                + "-----\n";
     }
 
     String endpoint() {

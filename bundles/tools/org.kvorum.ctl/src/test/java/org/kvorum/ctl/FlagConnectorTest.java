@@ -78,7 +78,8 @@ final class FlagConnectorTest {
 
     @Test
     void saysWhyThereIsNoConnection() throws IOException {
-        String refused = "Error: context deadline exceeded: 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused (see --endpoints)";
+        String refused =
+                "Error: context deadline exceeded: 127.0.0.1:1: dial tcp 127.0.0.1:1: connect: connection refused (see --endpoints)";
         assertThat(failure("127.0.0.1:1")).isEqualTo("1 " + refused);
         assertThat(failure("127.0.0.1:1", "--user=name:password")).isEqualTo("2 " + refused);
     }
@@ -92,9 +93,13 @@ final class FlagConnectorTest {
             String[] all = {"--cacert=" + pem, "--cert=" + pem, "--key=" + key};
             assertThat(get(endpoint, all)).isEqualTo("0 ");
             assertThat(failure(endpoint)).endsWith("must begin with https:// (see --endpoints)");
-            assertThat(failure("https://" + endpoint)).contains("unknown authority").endsWith("(see --cacert)");
+            assertThat(failure("https://" + endpoint))
+                    .contains("unknown authority")
+                    .endsWith("(see --cacert)");
             assertThat(failure(endpoint, all[0])).endsWith("certificate of the client (see --cert and --key)");
-            assertThat(failure(endpoint.replace("127.0.0.1", "localhost"), all)).contains("x509: ", "localhost").endsWith("(see --endpoints)");
+            assertThat(failure(endpoint.replace("127.0.0.1", "localhost"), all))
+                    .contains("x509: ", "localhost")
+                    .endsWith("(see --endpoints)");
         }
     }
 
@@ -102,7 +107,8 @@ final class FlagConnectorTest {
         var words = new ArrayList<>(List.of("--command-timeout=1m"));
         words.addAll(List.of(flags));
         var values = new WordReader(GlobalFlags.ofProgram()).read(words).values();
-        var streams = new Streams(InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
+        var streams = new Streams(
+                InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
         try (var connections = new FlagConnector(new SystemHost(Map.of()), streams).connect(values)) {
             return connections.page(endpoint, "/metrics");
         }
@@ -142,8 +148,7 @@ final class FlagConnectorTest {
         String certificate = folder.resolve("ca.pem").toString();
         try {
             assertThat(page(address, ANY_CERTIFICATE)).isEqualTo("figures\n");
-            assertThat(page("https://" + address, "--cacert=" + certificate))
-                    .isEqualTo("figures\n");
+            assertThat(page("https://" + address, "--cacert=" + certificate)).isEqualTo("figures\n");
             assertThatThrownBy(() -> page("https://" + address)).hasMessageContaining("unknown authority");
         } finally {
             server.stop(0);
@@ -166,7 +171,8 @@ final class FlagConnectorTest {
                 "-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n");
 
         try (var server = RehearsalServer.plain()) {
-            assertThat(get("http://" + server.endpoint(), "--cert=" + certificate, "--key=" + file)).isEqualTo("0 ");
+            assertThat(get("http://" + server.endpoint(), "--cert=" + certificate, "--key=" + file))
+                    .isEqualTo("0 ");
         }
     }
 
