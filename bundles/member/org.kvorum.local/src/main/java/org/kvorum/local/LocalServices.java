@@ -25,7 +25,10 @@ public final class LocalServices extends AbstractClient {
     public LocalServices(Member member, Scheduler scheduler) {
         super(
                 new LocalKeyValue(member, Caller::process),
-                new Watches(new HubSource(member, Caller::process), scheduler, () -> member.keys().store().revision() + 1),
+                new Watches(
+                        new HubSource(member, Caller::process),
+                        scheduler,
+                        () -> member.keys().store().revision() + 1),
                 new LocalLeases(member, scheduler),
                 scheduler);
         this.scheduler = scheduler;

@@ -36,7 +36,10 @@ public final class WatchWhiteboard {
     public WatchWhiteboard() {}
 
     /** Adds a member at which listeners can watch. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, target = "(" + KeyValue.CLUSTER_ID + "=*)")
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(" + KeyValue.CLUSTER_ID + "=*)")
     void addWatch(Watch watch, Map<String, ?> properties) {
         synchronized (this) {
             sources.put(watch, WatchedMember.of(watch, properties));

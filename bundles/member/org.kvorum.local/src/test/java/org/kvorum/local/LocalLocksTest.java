@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
-import org.kvorum.client.spi.KeptLease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +27,7 @@ import org.kvorum.api.client.Put;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.spi.KeptLease;
 
 final class LocalLocksTest {
     private static final Duration TTL = Duration.ofSeconds(30);

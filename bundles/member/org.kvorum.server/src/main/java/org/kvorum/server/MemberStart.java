@@ -80,8 +80,7 @@ public final class MemberStart implements StartedMember {
         synchronized (lock) {
             searchLoop = loop;
         }
-        var asked = discovery.discover(
-                new DiscoveryRequest(config, loop, this::idOf));
+        var asked = discovery.discover(new DiscoveryRequest(config, loop, this::idOf));
         synchronized (lock) {
             search = asked;
         }

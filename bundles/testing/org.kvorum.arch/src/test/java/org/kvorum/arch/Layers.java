@@ -23,7 +23,8 @@ record Layers(Map<String, String> layers) {
      */
     static final String WRAPS = "wraps";
 
-    private static final Map<String, Set<String>> USERS_OF_WRAPS = Map.of("org.kvorum.xodus", Set.of("org.kvorum.storage.xodus"));
+    private static final Map<String, Set<String>> USERS_OF_WRAPS =
+            Map.of("org.kvorum.xodus", Set.of("org.kvorum.storage.xodus"));
 
     /** The package prefixes of each repackaged library. */
     static final Map<String, String> WRAPPED = Map.of("jetbrains.exodus", "org.kvorum.xodus");

@@ -26,8 +26,8 @@ record SourceFile(Path path, String code) {
             + "|/\\*(?s:.*?)\\*/");
     private static final Pattern IMPORT =
             Pattern.compile("^\\s*import\\s+(?:static\\s+)?([\\w.]+?)(?:\\.\\*)?\\s*;", Pattern.MULTILINE);
-    private static final Pattern QUALIFIED = Pattern.compile(
-            "(?<![\\w.])(?:org\\.kvorum|jetbrains\\.exodus)(?:\\.\\w++)++");
+    private static final Pattern QUALIFIED =
+            Pattern.compile("(?<![\\w.])(?:org\\.kvorum|jetbrains\\.exodus)(?:\\.\\w++)++");
 
     static SourceFile read(Path path) {
         try {

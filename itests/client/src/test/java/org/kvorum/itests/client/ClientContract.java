@@ -89,7 +89,8 @@ abstract class ClientContract {
     }
 
     static KvorumException failure(CompletableFuture<?> future) {
-        return (KvorumException) Objects.requireNonNull(catchThrowable(future::join), "no failure").getCause();
+        return (KvorumException) Objects.requireNonNull(catchThrowable(future::join), "no failure")
+                .getCause();
     }
 
     static void await(BooleanSupplier condition) throws InterruptedException {
@@ -109,10 +110,19 @@ abstract class ClientContract {
         kv.put(p + "a", "").join();
 
         assertThat(second.previous().map(Entry::text)).contains("1");
-        assertThat(kv.get(p + "b").join()).contains(new Entry(Bytes.utf8(p + "b"), Bytes.utf8("2"), first, second.revision(), 2, 0));
-        assertThat(kv.get(Get.key(p + "b").at(first).local()).join().entries()).extracting(Entry::text).containsExactly("1");
-        var oldest = kv.get(Get.prefix(p).sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING).limit(1).keysOnly()).join();
-        assertThat(oldest.entries()).extracting(entry -> entry.keyText() + entry.text()).containsExactly(p + "b");
+        assertThat(kv.get(p + "b").join())
+                .contains(new Entry(Bytes.utf8(p + "b"), Bytes.utf8("2"), first, second.revision(), 2, 0));
+        assertThat(kv.get(Get.key(p + "b").at(first).local()).join().entries())
+                .extracting(Entry::text)
+                .containsExactly("1");
+        var oldest = kv.get(Get.prefix(p)
+                        .sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING)
+                        .limit(1)
+                        .keysOnly())
+                .join();
+        assertThat(oldest.entries())
+                .extracting(entry -> entry.keyText() + entry.text())
+                .containsExactly(p + "b");
         assertThat(oldest.more()).isTrue();
         assertThat(oldest.count()).isEqualTo(2);
         assertThat(kv.get(Get.prefix(p).createdUpTo(first)).join().entries()).hasSize(1);
@@ -125,13 +135,17 @@ abstract class ClientContract {
     @Test
     void runsNestedTransactions() {
         var txn = Txn.when(Condition.absent(p + "k"))
-                .then(Put.of(p + "k", "v"), Txn.when(Condition.valueIs(p + "none", "")).otherwise(Get.key(p + "k")))
+                .then(
+                        Put.of(p + "k", "v"),
+                        Txn.when(Condition.valueIs(p + "none", "")).otherwise(Get.key(p + "k")))
                 .otherwise(Delete.key(p + "k"));
 
         var done = kv.txn(txn).join();
         assertThat(done.succeeded()).isTrue();
         assertThat(done.results().get(0)).isEqualTo(new PutResult(done.revision(), Optional.empty()));
-        assertThat(((TxnResult) done.results().get(1)).entries(0)).extracting(Entry::text).containsExactly("v");
+        assertThat(((TxnResult) done.results().get(1)).entries(0))
+                .extracting(Entry::text)
+                .containsExactly("v");
         var again = kv.txn(txn).join();
         assertThat(again.results()).containsExactly(new DeleteResult(again.revision(), 1, List.of()));
     }
@@ -150,7 +164,8 @@ abstract class ClientContract {
                 ErrorCode.REQUEST_TOO_LARGE, kv.put(Bytes.utf8(p), Bytes.wrap(new byte[1_600_000])));
         refusals.forEach((code, request) -> {
             assertThat(failure(request).code()).isEqualTo(code);
-            assertThat(failure(request).isIndeterminate() || failure(request).isRetryable()).isFalse();
+            assertThat(failure(request).isIndeterminate() || failure(request).isRetryable())
+                    .isFalse();
         });
     }
 
@@ -177,7 +192,13 @@ abstract class ClientContract {
         heard.expect("a=1", "b=2, a deleted was 1");
 
         var deletes = new Heard();
-        client.watch().watch(WatchRequest.key(p + "a").and(KeyRange.single(Bytes.utf8(p + "c"))).deletesOnly().from(first), deletes);
+        client.watch()
+                .watch(
+                        WatchRequest.key(p + "a")
+                                .and(KeyRange.single(Bytes.utf8(p + "c")))
+                                .deletesOnly()
+                                .from(first),
+                        deletes);
         deletes.expect("a deleted");
     }
 
@@ -241,7 +262,12 @@ abstract class ClientContract {
     @Test
     void aHeldLeaseOutlivesItsTimeAndReportsItsLoss() throws Exception {
         var held = client.leases().hold(Duration.ofSeconds(6)).join();
-        kv.put(Put.of(p + "clock", "").lease(client.leases().grant(Duration.ofSeconds(7)).join().id())).join();
+        kv.put(Put.of(p + "clock", "")
+                        .lease(client.leases()
+                                .grant(Duration.ofSeconds(7))
+                                .join()
+                                .id()))
+                .join();
         await(() -> count(p) == 0);
 
         assertThat(held.lost()).isNotDone();
@@ -277,7 +303,8 @@ abstract class ClientContract {
         var election = new Election(client, p + "e");
         var leaders = new LinkedBlockingQueue<String>();
         var first = election.campaign("one", TTL).join();
-        election.observe(leader -> leaders.add(leader.map(Entry::text).orElse("nobody"))).join();
+        election.observe(leader -> leaders.add(leader.map(Entry::text).orElse("nobody")))
+                .join();
         var second = election.campaign("two", TTL);
         await(() -> count(p) == 2);
 
@@ -294,7 +321,8 @@ abstract class ClientContract {
     @Test
     void servicesAreFoundAndComeBackAfterADeletion() throws Exception {
         var changes = new LinkedBlockingQueue<List<String>>();
-        kv.put(p + "web/go", "{\"Op\":0,\"Addr\":\"a\\u0026b:1\",\"Metadata\":{\"Addr\":\"no\"}}").join();
+        kv.put(p + "web/go", "{\"Op\":0,\"Addr\":\"a\\u0026b:1\",\"Metadata\":{\"Addr\":\"no\"}}")
+                .join();
         var web = ServiceDiscovery.open(client, p + "web", changes::add).join();
         assertThat(web.addresses()).containsExactly("a&b:1").isEqualTo(changes.take());
 
@@ -327,7 +355,8 @@ abstract class ClientContract {
     @Test
     void compareAndSetLosesNoChange() {
         IntStream.range(0, 30)
-                .mapToObj(i -> CompareAndSet.update(kv, p + "n", old -> "" + (old.map(Integer::parseInt).orElse(0) + 1)))
+                .mapToObj(i -> CompareAndSet.update(
+                        kv, p + "n", old -> "" + (old.map(Integer::parseInt).orElse(0) + 1)))
                 .toList()
                 .forEach(CompletableFuture::join);
         assertThat(kv.get(p + "n").join().map(Entry::text)).contains("30");

@@ -70,7 +70,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aWriteWithALostAnswerIsUnknownAndNotRepeated() throws Exception {
-        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
             far.keyValue().get(p).join();
             relay.loseAnswers();
             var write = far.keyValue().put(p + "k", "v");
@@ -85,13 +86,16 @@ abstract class NetworkContract extends ClientContract {
             assertThat(later.isIndeterminate()).isTrue();
             read.get();
             unsent.get();
-            assertThat(kv.get(Get.prefix(p)).join().entries()).extracting(Entry::version).containsExactly(1L, 1L);
+            assertThat(kv.get(Get.prefix(p)).join().entries())
+                    .extracting(Entry::version)
+                    .containsExactly(1L, 1L);
         }
     }
 
     @Test
     void aLockWithALostAnswerIsStillTaken() throws Exception {
-        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
             var lease = far.leases().hold(TTL).join();
             relay.loseAnswers();
             var lock = far.locks().lock(Bytes.utf8(p + "l"), lease);
@@ -105,7 +109,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void leavesAMemberThatIsSilent() throws Exception {
-        try (var one = new Relay(server); var two = new Relay(server)) {
+        try (var one = new Relay(server);
+                var two = new Relay(server)) {
             two.cut();
             try (var far = patient(one.url(), two.url(), "127.0.0.1:1").connect()) {
                 var lease = far.leases().hold(Duration.ofSeconds(12)).join();
@@ -123,7 +128,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void watchesAndCachesContinueAfterABreak() throws Exception {
-        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
             var changes = new Heard();
             PrefixCache.open(far, p, changes).join();
             far.watch().watch(WatchRequest.prefix(p), heard).created().join();
@@ -144,7 +150,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aLeaseIsReportedLostAndARegistrationComesBack() throws Exception {
-        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
             var lock = far.locks().lock(p + "l", Duration.ofSeconds(4)).join();
             Registration.open(far, p + "me", "here", Duration.ofSeconds(4)).join();
             relay.cut();
@@ -184,19 +191,26 @@ abstract class NetworkContract extends ClientContract {
     @Test
     void learnsTheEndpointsFromTheCluster() throws Exception {
         try (var relay = new Relay(server);
-                var far = patient(relay.url()).syncEndpoints(Duration.ofMillis(50)).timeout(SHORT).connect()) {
+                var far = patient(relay.url())
+                        .syncEndpoints(Duration.ofMillis(50))
+                        .timeout(SHORT)
+                        .connect()) {
             await(() -> {
                 relay.heal();
                 LockSupport.parkNanos(300_000_000);
                 relay.cut();
-                return far.keyValue().get(p).handle((found, failure) -> failure == null).join();
+                return far.keyValue()
+                        .get(p)
+                        .handle((found, failure) -> failure == null)
+                        .join();
             });
         }
     }
 
     @Test
     void closingReleasesALockThatWasJustClosed() {
-        try (var other = connect(); var lock = other.locks().lock(p + "l", TTL).join()) {
+        try (var other = connect();
+                var lock = other.locks().lock(p + "l", TTL).join()) {
             assertThat(lock.lost()).isNotDone();
         }
         assertThat(client.locks().lock(p + "l", TTL).join().lost()).isNotDone();
@@ -223,7 +237,11 @@ abstract class NetworkContract extends ClientContract {
             heard.expect("k=2");
 
             // That ends all tokens.
-            call(guarded, "secret", Method.USER_CHANGE_PASSWORD, new WireWriter(16).string(1, "root").string(2, "secret"));
+            call(
+                    guarded,
+                    "secret",
+                    Method.USER_CHANGE_PASSWORD,
+                    new WireWriter(16).string(1, "root").string(2, "secret"));
             var later = new Heard();
             root.watch().watch(WatchRequest.prefix(p), later);
             root.keyValue().put(p + "k", "3").join();
@@ -233,28 +251,43 @@ abstract class NetworkContract extends ClientContract {
 
     private static void enableAuthentication(Server server) throws IOException {
         call(server, "", Method.USER_ADD, new WireWriter(16).string(1, "root").string(2, "secret"));
-        call(server, "", Method.USER_GRANT_ROLE, new WireWriter(16).string(1, "root").string(2, "root"));
+        call(
+                server,
+                "",
+                Method.USER_GRANT_ROLE,
+                new WireWriter(16).string(1, "root").string(2, "root"));
         call(server, "", Method.AUTH_ENABLE, new WireWriter(0));
     }
 
     private static void call(Server server, String password, Method method, WireWriter request) throws IOException {
         var options = new ConnectionOptions(
-                ConnectionOptions.tls(TlsFiles.NONE, "", false), false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, 1 << 20);
+                ConnectionOptions.tls(TlsFiles.NONE, "", false),
+                false,
+                Duration.ZERO,
+                Duration.ZERO,
+                Duration.ZERO,
+                false,
+                1 << 20);
         try (var scheduler = Scheduler.system();
-                var balancer = new Balancer(List.of(server.url()), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST)) {
+                var balancer = new Balancer(
+                        List.of(server.url()), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST)) {
             new RpcClient(balancer, new Credentials(password.isEmpty() ? "" : "root", password, ""), scheduler)
                     .call(method, request.toBytes(), CallOptions.within(Duration.ZERO))
                     .join();
-            assertThat(new Dialer(options, scheduler).page(server.url(), "/version", Duration.ZERO)).contains("etcdserver");
+            assertThat(new Dialer(options, scheduler).page(server.url(), "/version", Duration.ZERO))
+                    .contains("etcdserver");
         }
     }
 
     @Test
     void saysWhyItCannotConnect() {
         assertThat(problem(patient("127.0.0.1:1"))).contains("dial tcp 127.0.0.1:1: connect: connection refused");
-        assertThat(problem(patient(server.url().replace("http", "https")))).containsAnyOf("must begin with http://", "check the scheme");
+        assertThat(problem(patient(server.url().replace("http", "https"))))
+                .containsAnyOf("must begin with http://", "check the scheme");
         assertThatThrownBy(() -> KvorumClient.connect("localhost")).hasMessageContaining("write HOST:PORT");
-        assertThatThrownBy(() -> patient("localhost:1").trustedCa(Path.of("missing.pem")).connect()).hasMessageContaining("missing.pem");
+        assertThatThrownBy(() ->
+                        patient("localhost:1").trustedCa(Path.of("missing.pem")).connect())
+                .hasMessageContaining("missing.pem");
     }
 
     @Test
@@ -267,22 +300,35 @@ abstract class NetworkContract extends ClientContract {
                 isEtcd(),
                 directory,
                 "https://127.0.0.1:PORT",
-                "cert-file", own.certificateFile(),
-                "key-file", own.keyFile(),
-                "trusted-ca-file", authority.file(),
-                "client-cert-auth", true)) {
-            Supplier<KvorumClient.Builder> trusting = () -> patient(secure.url()).trustedCa(authority.file());
+                "cert-file",
+                own.certificateFile(),
+                "key-file",
+                own.keyFile(),
+                "trusted-ca-file",
+                authority.file(),
+                "client-cert-auth",
+                true)) {
+            Supplier<KvorumClient.Builder> trusting =
+                    () -> patient(secure.url()).trustedCa(authority.file());
             assertThat(problem(patient(secure.url().replace("https", "http")))).contains("must begin with https://");
             assertThat(problem(patient(secure.url()))).contains("unknown authority");
             assertThat(problem(trusting.get().serverName("wrong"))).contains("valid for 127.0.0.1, not wrong");
             assertThat(problem(trusting.get())).contains("certificate of the client");
 
-            try (var rotated = trusting.get().certificate(stranger.certificateFile(), stranger.keyFile()).connect()) {
+            try (var rotated = trusting.get()
+                    .certificate(stranger.certificateFile(), stranger.keyFile())
+                    .connect()) {
                 var write = rotated.keyValue().put(Bytes.utf8("k"), Bytes.wrap(new byte[1_000_000]));
                 Files.write(stranger.certificateFile(), Files.readAllBytes(user.certificateFile()));
                 Files.write(stranger.keyFile(), Files.readAllBytes(user.keyFile()));
                 write.get();
-                assertThat(rotated.keyValue().get("k").join().orElseThrow().value().length()).isEqualTo(1_000_000);
+                assertThat(rotated.keyValue()
+                                .get("k")
+                                .join()
+                                .orElseThrow()
+                                .value()
+                                .length())
+                        .isEqualTo(1_000_000);
             }
         }
     }
@@ -293,7 +339,8 @@ abstract class NetworkContract extends ClientContract {
         var authority = TestCertificates.authority(directory, "ca");
         var own = authority.issue("server", "localhost");
         var url = scheme + "://" + directory.resolve("s");
-        try (var local = new Server(isEtcd(), directory, url, "cert-file", own.certificateFile(), "key-file", own.keyFile());
+        try (var local = new Server(
+                        isEtcd(), directory, url, "cert-file", own.certificateFile(), "key-file", own.keyFile());
                 var near = patient(local.url()).trustedCa(authority.file()).connect()) {
             assertThat(near.keyValue().put("k", "v").join().revision()).isEqualTo(2);
         }
@@ -329,6 +376,8 @@ abstract class NetworkContract extends ClientContract {
     private Process etcdctl(String... words) throws IOException {
         var line = new ArrayList<>(List.of(Server.program("etcdctl").toString(), "--endpoints=" + server.url()));
         line.addAll(List.of(words));
-        return new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        return new ProcessBuilder(line)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 }

@@ -46,7 +46,8 @@ final class PageTest {
         try (Client client = KvorumClient.connect(endpoints)) {
             // Each instance announces itself. If it dies, its address is gone after ten seconds.
             var ttl = Duration.ofSeconds(10);
-            var me = ServiceDiscovery.register(client, "shop", "10.0.0.7:8080", ttl).join();
+            var me = ServiceDiscovery.register(client, "shop", "10.0.0.7:8080", ttl)
+                    .join();
 
             // Each caller follows the live instances, and hears of every change.
             var shop = ServiceDiscovery.open(client, "shop", changes::add).join();

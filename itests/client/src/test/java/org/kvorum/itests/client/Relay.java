@@ -78,7 +78,8 @@ final class Relay implements AutoCloseable {
     }
 
     private void copy(Socket from, Socket to, boolean answers) {
-        try (from; to) {
+        try (from;
+                to) {
             to.setTcpNoDelay(true);
             var buffer = new byte[1 << 16];
             for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {

@@ -40,15 +40,24 @@ final class Server implements AutoCloseable {
         this.directory = directory;
         this.url = url.replace("PORT", "" + ports[0]);
         flags.putAll(Map.of(
-                "listen-client-urls", this.url,
-                "advertise-client-urls", this.url,
-                "listen-peer-urls", peer,
-                "initial-advertise-peer-urls", peer,
-                "initial-cluster", "m=" + peer,
-                "name", "m",
-                "heartbeat-interval", "30",
-                "election-timeout", "300",
-                "bcrypt-cost", "4"));
+                "listen-client-urls",
+                this.url,
+                "advertise-client-urls",
+                this.url,
+                "listen-peer-urls",
+                peer,
+                "initial-advertise-peer-urls",
+                peer,
+                "initial-cluster",
+                "m=" + peer,
+                "name",
+                "m",
+                "heartbeat-interval",
+                "30",
+                "election-timeout",
+                "300",
+                "bcrypt-cost",
+                "4"));
         for (int i = 0; i < further.length; i += 2) {
             flags.put(further[i].toString(), further[i + 1].toString());
         }
@@ -80,7 +89,10 @@ final class Server implements AutoCloseable {
         flags.forEach((name, value) -> words.add("--" + name + "=" + value));
         try {
             var log = Files.createTempFile(Files.createDirectories(directory), "etcd", ".log");
-            var started = new ProcessBuilder(words).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+            var started = new ProcessBuilder(words)
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
             process = started;
             while (!Files.readString(log).contains("serving client traffic")) {
                 assertThat(started.isAlive()).as(Files.readString(log)).isTrue();

@@ -22,18 +22,21 @@ final class RemoteClientTest {
 
     @Test
     void aConfigurationRegistersWorkingServices() throws Exception {
-        var others = Distribution.bundles().stream().map(Distribution::symbolicName).filter(name -> !name.matches(NEEDED));
+        var others =
+                Distribution.bundles().stream().map(Distribution::symbolicName).filter(name -> !name.matches(NEEDED));
         try (var member = KvorumFramework.start(Seat.free(directory, "m")).awaitReady();
                 var application = KvorumFramework.start(Seat.free(directory, "app"), others.toArray(String[]::new))) {
             var file = Files.createDirectories(application.configurations()).resolve("org.kvorum.client-a.cfg");
-            Files.writeString(file, "name=a\ntimeout=3m\nendpoints=" + member.seat().clientUrl() + "\n");
+            Files.writeString(
+                    file, "name=a\ntimeout=3m\nendpoints=" + member.seat().clientUrl() + "\n");
             for (var jar : Distribution.platform()) {
                 if (Distribution.symbolicName(jar).matches("org.apache.felix.(configadmin|fileinstall)")) {
                     application.install(jar).start();
                 }
             }
 
-            assertThat(application.awaitService(KEY_VALUE, KvorumFramework.PATIENCE)).isTrue();
+            assertThat(application.awaitService(KEY_VALUE, KvorumFramework.PATIENCE))
+                    .isTrue();
             var reference = application.context().getAllServiceReferences(KEY_VALUE, "(kvorum.client=a)")[0];
             var keys = application.context().getService(reference);
             var type = application.bundle("org.kvorum.api").loadClass(KEY_VALUE);

@@ -35,8 +35,7 @@ final class FeaturesTest {
     @Test
     void memberFeatureHasTheOwnBundlesOfTheDistribution() throws Exception {
         new Listing(FEATURES, "updates this list. -->\n", "    <!-- end of the member's bundles -->")
-                .isNow(elements(artifactsOf(Distribution.bundles())
-                        .filter(artifact -> !artifact.isLibrary())));
+                .isNow(elements(artifactsOf(Distribution.bundles()).filter(artifact -> !artifact.isLibrary())));
     }
 
     @Test
@@ -49,8 +48,7 @@ final class FeaturesTest {
     @Test
     void boringSslHasAFeatureOfItsOwn() throws Exception {
         new Listing(FEATURES, "at each later installation. -->\n", "    <!-- end of BoringSSL -->")
-                .isNow(elements(
-                        artifactsOf(Distribution.bundles()).filter(Artifact::isBoringSsl)));
+                .isNow(elements(artifactsOf(Distribution.bundles()).filter(Artifact::isBoringSsl)));
     }
 
     @Test

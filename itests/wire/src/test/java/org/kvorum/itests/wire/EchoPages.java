@@ -9,9 +9,7 @@ import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.http.web.WebDispatcher;
 
-/**
- * The real server for HTTP, with pages that repeat their requests.
- */
+/** The real server for HTTP, with pages that repeat their requests. */
 final class EchoPages {
     private EchoPages() {}
 

@@ -26,10 +26,7 @@ final class TrackedDiscoveryTest {
     private TrackedDiscovery search(String mode) {
         return new TrackedDiscovery(
                 framework.context(),
-                new DiscoveryRequest(
-                        new MemberSettings(Map.of("discovery-mode", mode)),
-                        loop,
-                        (self, token) -> 1));
+                new DiscoveryRequest(new MemberSettings(Map.of("discovery-mode", mode)), loop, (self, token) -> 1));
     }
 
     @AfterEach

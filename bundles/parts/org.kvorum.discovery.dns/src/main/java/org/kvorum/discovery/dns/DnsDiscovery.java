@@ -39,8 +39,7 @@ public final class DnsDiscovery implements Discovery {
     }
 
     private static NameServer names(String server) {
-        return server.isEmpty()
-                ? NameServer.ofSystem() : NameServer.at(parse(server));
+        return server.isEmpty() ? NameServer.ofSystem() : NameServer.at(parse(server));
     }
 
     /** Parses {@code host} or {@code host:port}. An IPv6 address with a port needs brackets. */

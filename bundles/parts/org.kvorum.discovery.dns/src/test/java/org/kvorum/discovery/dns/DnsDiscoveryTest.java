@@ -193,8 +193,6 @@ final class DnsDiscoveryTest {
             int equals = flag.indexOf('=');
             values.put(flag.substring(2, equals), flag.substring(equals + 1));
         }
-        return new DnsDiscovery()
-                .discover(new DiscoveryRequest(
-                        new MemberSettings(values), loop, (self, token) -> 0));
+        return new DnsDiscovery().discover(new DiscoveryRequest(new MemberSettings(values), loop, (self, token) -> 0));
     }
 }

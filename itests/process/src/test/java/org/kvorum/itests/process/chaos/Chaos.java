@@ -91,7 +91,8 @@ final class Chaos {
         }
     }
 
-    private Rest round(int number, KvorumCluster cluster, Endpoints endpoints, JavaClient java, Faults faults, Rest before)
+    private Rest round(
+            int number, KvorumCluster cluster, Endpoints endpoints, JavaClient java, Faults faults, Rest before)
             throws Exception {
         var recorder = new HistoryRecorder(before.revision, before.kvs);
         before.open.forEach(
@@ -101,7 +102,8 @@ final class Chaos {
         var clients = new ArrayList<LoadClient>();
         var watchers = new ArrayList<WatchClient>();
         for (int i = 0; i < LOAD_CLIENTS; i++) {
-            clients.add(new LoadClient(number * 100 + i, random.nextLong(), endpoints, recorder, clock, counts, i % 2 == 0 ? null : java));
+            clients.add(new LoadClient(
+                    number * 100 + i, random.nextLong(), endpoints, recorder, clock, counts, i % 2 == 0 ? null : java));
         }
         var javaWatch = java.watch(number * 100 + 99, before.revision + 1, recorder, clock);
         for (int i = 0; i < WATCH_CLIENTS; i++) {

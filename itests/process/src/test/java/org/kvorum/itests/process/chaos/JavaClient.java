@@ -37,8 +37,8 @@ import org.kvorum.itests.process.cluster.Security;
 
 /**
  * Kvorum's own client, with its repetitions and its changes of the member. The history has only what an application
- * sees. So the checker finds a write that was executed twice, one that was executed although the client says that it was
- * not, and a gap or a repetition in a watch that has lost its streams.
+ * sees. So the checker finds a write that was executed twice, one that was executed although the client says that it
+ * was not, and a gap or a repetition in a watch that has lost its streams.
  */
 final class JavaClient implements AutoCloseable {
     private final KvorumClient client;
@@ -70,12 +70,16 @@ final class JavaClient implements AutoCloseable {
             return Optional.of(new Outcome.Done(response(answer.join())));
         } catch (CompletionException e) {
             var error = (KvorumException) e.getCause();
-            return Optional.of(error.isIndeterminate() ? Outcome.UNKNOWN : new Outcome.Refused(switch (error.code()) {
-                case LEASE_NOT_FOUND -> Outcome.Reason.LEASE_NOT_FOUND;
-                case COMPACTED -> Outcome.Reason.COMPACTED;
-                case FUTURE_REVISION -> Outcome.Reason.FUTURE_REVISION;
-                default -> Outcome.Reason.OTHER;
-            }));
+            return Optional.of(
+                    error.isIndeterminate()
+                            ? Outcome.UNKNOWN
+                            : new Outcome.Refused(
+                                    switch (error.code()) {
+                                        case LEASE_NOT_FOUND -> Outcome.Reason.LEASE_NOT_FOUND;
+                                        case COMPACTED -> Outcome.Reason.COMPACTED;
+                                        case FUTURE_REVISION -> Outcome.Reason.FUTURE_REVISION;
+                                        default -> Outcome.Reason.OTHER;
+                                    }));
         }
     }
 
@@ -97,7 +101,8 @@ final class JavaClient implements AutoCloseable {
 
             @Override
             public void changed(long revision, List<org.kvorum.api.client.WatchEvent> events) {
-                var recorded = events.stream().map(event -> new WatchEvent(event.isDelete(), pair(event.entry()), null));
+                var recorded =
+                        events.stream().map(event -> new WatchEvent(event.isDelete(), pair(event.entry()), null));
                 recorder.received(id, WatchMessage.events(clock.now(), revision, recorded.toList()));
             }
 
@@ -107,7 +112,8 @@ final class JavaClient implements AutoCloseable {
                 id = begin(nextRevision);
             }
         };
-        var watching = client.watch().watch(WatchRequest.of(KeyRange.prefix(LoadClient.PREFIX)).from(start), listener);
+        var watching = client.watch()
+                .watch(WatchRequest.of(KeyRange.prefix(LoadClient.PREFIX)).from(start), listener);
         return revision -> KvorumCluster.await(
                 "the watch of the Java client to reach revision " + revision,
                 Duration.ofMinutes(3),
@@ -148,13 +154,16 @@ final class JavaClient implements AutoCloseable {
         if (result instanceof GetResult found) {
             return new Response.Ranged(found.revision(), pairs(found.entries()), found.count());
         } else if (result instanceof PutResult put) {
-            return new Response.Written(put.revision(), put.previous().map(JavaClient::pair).orElse(null));
+            return new Response.Written(
+                    put.revision(), put.previous().map(JavaClient::pair).orElse(null));
         } else if (result instanceof DeleteResult deleted) {
             return new Response.Deleted(deleted.revision(), deleted.deleted(), pairs(deleted.previous()));
         }
         var txn = (TxnResult) result;
         return new Response.TxnDone(
-                txn.revision(), txn.succeeded(), txn.results().stream().map(JavaClient::response).toList());
+                txn.revision(),
+                txn.succeeded(),
+                txn.results().stream().map(JavaClient::response).toList());
     }
 
     private static List<KeyValue> pairs(List<Entry> entries) {
@@ -163,7 +172,12 @@ final class JavaClient implements AutoCloseable {
 
     private static KeyValue pair(Entry entry) {
         return new KeyValue(
-                entry.key(), entry.value(), entry.createRevision(), entry.modRevision(), entry.version(), entry.lease());
+                entry.key(),
+                entry.value(),
+                entry.createRevision(),
+                entry.modRevision(),
+                entry.version(),
+                entry.lease());
     }
 
     @Override

@@ -34,7 +34,8 @@ import org.kvorum.itests.process.MemberProcess;
 
 /**
  * A client that sends one request after the other to one member and records requests and results, without retries. If
- * the member does not answer, it changes to another one. With a {@link JavaClient}, its requests for keys go there instead. Runs on its own thread.
+ * the member does not answer, it changes to another one. With a {@link JavaClient}, its requests for keys go there
+ * instead. Runs on its own thread.
  */
 final class LoadClient implements Runnable {
     /** The prefix of all keys that the clients of a run use. */
@@ -58,7 +59,14 @@ final class LoadClient implements Runnable {
     private long lastRevision;
     private long valuesUsed;
 
-    LoadClient(int number, long seed, Endpoints endpoints, HistoryRecorder recorder, Clock clock, Counts counts, @Nullable JavaClient java) {
+    LoadClient(
+            int number,
+            long seed,
+            Endpoints endpoints,
+            HistoryRecorder recorder,
+            Clock clock,
+            Counts counts,
+            @Nullable JavaClient java) {
         this.java = java;
         this.number = number;
         this.random = new Random(seed);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.cluster;
 
-import org.kvorum.client.KvorumClient;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -11,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.kvorum.client.KvorumClient;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TestCertificates.Issued;
 
@@ -85,7 +85,8 @@ public final class Security {
     /** Adds what Kvorum's client needs. */
     public static KvorumClient.Builder apply(KvorumClient.Builder builder) {
         return ENABLED
-                ? builder.trustedCa(Certificates.AUTHORITY.file()).certificate(Certificates.ROOT.certificateFile(), Certificates.ROOT.keyFile())
+                ? builder.trustedCa(Certificates.AUTHORITY.file())
+                        .certificate(Certificates.ROOT.certificateFile(), Certificates.ROOT.keyFile())
                 : builder;
     }
 
