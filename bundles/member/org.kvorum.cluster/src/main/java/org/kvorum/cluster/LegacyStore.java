@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -127,10 +128,10 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
     /** The array must have {@code HISTORY_CAPACITY} elements, because etcd reads up to the capacity without a check. */
     private static JsonElement emptyHub() {
         var events = Collections.nCopies(HISTORY_CAPACITY, "null");
-        return JsonParser.parseString("""
+        return JsonParser.parseString(String.format(Locale.ROOT, """
                 {"EventHistory": {
                   "Queue": {"Events": %s, "Size": 0, "Front": 0, "Back": 0, "Capacity": %s},
-                  "StartIndex": 0, "LastIndex": 0}}""".formatted(events, HISTORY_CAPACITY));
+                  "StartIndex": 0, "LastIndex": 0}}""", events, HISTORY_CAPACITY));
     }
 
     // ------------------------------------------------------------ reading
