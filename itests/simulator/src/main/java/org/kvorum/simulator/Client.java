@@ -4,6 +4,7 @@ package org.kvorum.simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -173,7 +174,7 @@ final class Client {
                 check(null);
                 return new Outcome.Done(response);
             }
-            var cause = Futures.unwrap(failure);
+            var cause = Futures.unwrap(Objects.requireNonNull(failure));
             if (cause instanceof RequestException refused) {
                 check(refused.error());
             }

@@ -9,8 +9,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.AuthOptions;
-import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
@@ -33,7 +31,6 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.watch.WatchOptions;
-import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
@@ -54,7 +51,6 @@ final class LogFreeMember implements Member, MemberKeys {
     private final KvStore store;
     private final Lessor lessor;
     private final SpareHub hub;
-    private final AuthStore auth;
     private @Nullable CompletableFuture<Void> gate;
 
     LogFreeMember(FixedEnvironment environment) {
@@ -63,8 +59,6 @@ final class LogFreeMember implements Member, MemberKeys {
         lessor = new HeapLessorFactory()
                 .open(backend, new LessorOptions(2, false), environment.ticker(), environment.random());
         lessor.promote(Duration.ZERO);
-        auth = new BackendAuthStoreFactory()
-                .open(backend, new AuthOptions("simple", Duration.ofMinutes(5), 4), environment);
         store = new MvccStoreFactory().open(backend, lessor, KvOptions.DEFAULT, new InlineEventLoop());
         hub = new SpareHub(() -> new LoopWatchHubFactory()
                 .open(store, new WatchOptions(Duration.ofMinutes(10), 1 << 20), environment, new InlineEventLoop()));

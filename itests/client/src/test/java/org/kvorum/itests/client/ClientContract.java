@@ -38,6 +38,7 @@ import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.recipe.CompareAndSet;
@@ -89,8 +90,7 @@ abstract class ClientContract {
     }
 
     static KvorumException failure(CompletableFuture<?> future) {
-        return (KvorumException) Objects.requireNonNull(catchThrowable(future::join), "no failure")
-                .getCause();
+        return (KvorumException) Futures.unwrap(Objects.requireNonNull(catchThrowable(future::join), "no failure"));
     }
 
     static void await(BooleanSupplier condition) throws InterruptedException {

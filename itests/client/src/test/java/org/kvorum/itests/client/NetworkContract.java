@@ -230,8 +230,7 @@ abstract class NetworkContract extends ClientContract {
             heard.expect("k=1");
             assertThat(failure(guesser.keyValue().get(p)).code()).isEqualTo(ErrorCode.AUTH_FAILED);
 
-            guarded.close();
-            guarded.start();
+            guarded.restart();
             root.keyValue().get(p).join();
             root.keyValue().put(p + "k", "2").join();
             heard.expect("k=2");

@@ -48,7 +48,7 @@ final class Relay implements AutoCloseable {
     /** Closes all connections, and new ones too. */
     void cut() {
         refusing = true;
-        for (var socket : sockets) {
+        for (var socket : List.copyOf(sockets)) {
             try (socket) {
                 sockets.remove(socket);
             } catch (IOException e) {

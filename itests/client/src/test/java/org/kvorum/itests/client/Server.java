@@ -76,7 +76,7 @@ final class Server implements AutoCloseable {
         return Objects.requireNonNull(embedded);
     }
 
-    void start() {
+    private void start() {
         if (!etcd) {
             var config = KvorumConfig.in(directory.resolve("data"));
             for (var flag : flags.entrySet()) {
@@ -103,7 +103,12 @@ final class Server implements AutoCloseable {
         }
     }
 
-    /** Kills the member. It can be started again. */
+    void restart() {
+        close();
+        start();
+    }
+
+    /** Kills the member. */
     @Override
     public void close() {
         if (embedded != null) {

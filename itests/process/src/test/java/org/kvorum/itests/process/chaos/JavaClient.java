@@ -21,6 +21,7 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
+import org.kvorum.api.env.Futures;
 import org.kvorum.checker.history.Compare;
 import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.KeyValue;
@@ -69,7 +70,7 @@ final class JavaClient implements AutoCloseable {
         try {
             return Optional.of(new Outcome.Done(response(answer.join())));
         } catch (CompletionException e) {
-            var error = (KvorumException) e.getCause();
+            var error = (KvorumException) Futures.unwrap(e);
             return Optional.of(
                     error.isIndeterminate()
                             ? Outcome.UNKNOWN
