@@ -80,10 +80,9 @@ public final class Registration implements AutoCloseable {
                             close();
                         }
                     } else if (first.completeExceptionally(Futures.unwrap(failure))
-                            || first.isCancelled()
-                            || Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+                            || first.isCancelled()) {
                         close();
-                    } else {
+                    } else if (!Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
                         LoggerFactory.getLogger(Registration.class)
                                 .atWarn()
                                 .addKeyValue("key", put.key().toStringUtf8())
@@ -99,7 +98,12 @@ public final class Registration implements AutoCloseable {
         synchronized (this) {
             lease = held;
         }
-        var unused = over.thenRun(held::close);
+        // A lost lease is left to expire: its key may still be there, and the next attempt takes it over without a gap.
+        var unused = over.thenRun(() -> {
+            if (!held.lost().isDone()) {
+                held.close();
+            }
+        });
         var unusedLoss = held.lost().thenRun(() -> over.complete(null));
         return client.keyValue().put(put.lease(held.id())).thenAccept(written -> {
             var request =
