@@ -37,6 +37,9 @@ final class Calls {
     }
 
     <T> CompletableFuture<T> call(Method method, Bytes request, CallOptions given, Function<Bytes, T> decoder) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new KvorumException(ErrorCode.CLIENT_CLOSED).beforeSending());
+        }
         var call = method.writes() && !given.idempotent()
                 ? rpc.callAfter(watches.started(), method, request, given)
                 : rpc.call(method, request, given);
@@ -45,16 +48,26 @@ final class Calls {
             call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
         }
         var result = new CompletableFuture<T>();
+        // A request that its caller has given up must not be sent later.
+        var unusedEnd = result.whenComplete((value, failure) -> call.cancel(false));
         var unused = call.whenComplete((response, failure) -> running.remove(call))
                 .thenApplyAsync(decoder, rpc.scheduler())
                 .whenComplete((value, failure) -> {
                     if (failure == null) {
                         result.complete(value);
                     } else {
-                        rpc.scheduler().execute(() -> result.completeExceptionally(Errors.of(failure)));
+                        rpc.scheduler().execute(() -> result.completeExceptionally(error(failure)));
                     }
                 });
         return result;
+    }
+
+    /** A request that is far too large is refused by gRPC, before the server's own check. */
+    private static KvorumException error(Throwable failure) {
+        var error = Errors.of(failure);
+        return error.getMessage().startsWith("grpc: received message larger than max")
+                ? new KvorumException(ErrorCode.REQUEST_TOO_LARGE, error.getMessage())
+                : error;
     }
 
     /** Gives the running calls a moment to end, because they may release a lock. Then fails them and all later ones. */

@@ -164,6 +164,9 @@ public final class KvorumClient extends AbstractClient {
 
         /** Sends this token, for example a JWT of your own issuer. The client cannot renew it. */
         public Builder token(String token) {
+            if (!token.matches("[ -~]*")) {
+                throw new IllegalArgumentException("a token must be printable ASCII, without a line break at its end");
+            }
             credentials = new Credentials("", "", token);
             return this;
         }

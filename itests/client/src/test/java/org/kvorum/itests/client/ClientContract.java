@@ -321,7 +321,7 @@ abstract class ClientContract {
     @Test
     void servicesAreFoundAndComeBackAfterADeletion() throws Exception {
         var changes = new LinkedBlockingQueue<List<String>>();
-        kv.put(p + "web/go", "{\"Op\":0,\"Addr\":\"a\\u0026b:1\",\"Metadata\":{\"Addr\":\"no\"}}")
+        kv.put(p + "web/go", "{\"Metadata\":{\"Addr\":\"no}\"},\"Addr\":\"a\\u0026b:1\"}")
                 .join();
         var web = ServiceDiscovery.open(client, p + "web", changes::add).join();
         assertThat(web.addresses()).containsExactly("a&b:1").isEqualTo(changes.take());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -82,6 +83,10 @@ final class LightTest {
             assertThat(server.embedded().client().keyValue().get("web/here:80").join())
                     .isPresent();
         }
+        var module = Files.writeString(directory.resolve("module-info.java"), "module app { requires org.kvorum.client; }");
+        assertThat(javax.tools.ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-p", String.join(File.pathSeparator, jars), module.toString()))
+                .isZero();
         assertThat(jars).hasSize(9);
         assertThat(jars.stream().mapToLong(jar -> new File(jar).length()).sum()).isLessThan(2_500_000);
     }

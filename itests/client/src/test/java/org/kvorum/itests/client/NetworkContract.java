@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -189,6 +191,32 @@ abstract class NetworkContract extends ClientContract {
     }
 
     @Test
+    void aWatchEndsIfTheClusterHasGoneBack(@TempDir Path directory) throws Exception {
+        try (var restored = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
+                var far = patient(restored.url()).connect()) {
+            far.keyValue().put(p + "k", "v").join();
+            far.watch().watch(WatchRequest.prefix(p), heard).created().join();
+            restored.loseData();
+            assertThat(heard.next()).contains("gone back from revision 2 to 1");
+        }
+    }
+
+    @Test
+    void aWriteThatWasGivenUpIsNotSentLater() throws Exception {
+        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+            relay.cut();
+            far.keyValue().put(p + "cancelled", "v").cancel(false);
+            var late = far.keyValue().put(p + "late", "v").orTimeout(1, TimeUnit.MILLISECONDS);
+            assertThatThrownBy(late::join).hasCauseInstanceOf(TimeoutException.class);
+            var wanted = far.keyValue().put(p + "wanted", "v");
+            relay.heal();
+            wanted.get();
+            assertThat(count(p)).isEqualTo(1);
+            assertThat(failure(far.keyValue().put(Bytes.utf8(p), Bytes.wrap(new byte[5 << 20]))).code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+        }
+    }
+
+    @Test
     void learnsTheEndpointsFromTheCluster() throws Exception {
         try (var relay = new Relay(server);
                 var far = patient(relay.url())
@@ -215,7 +243,8 @@ abstract class NetworkContract extends ClientContract {
         }
         assertThat(client.locks().lock(p + "l", TTL).join().lost()).isNotDone();
         client.close();
-        assertThat(failure(kv.get(p)).code()).isEqualTo(ErrorCode.CLIENT_CLOSED);
+        assertThat(failure(kv.put(p, "v")).code()).isEqualTo(ErrorCode.CLIENT_CLOSED);
+        assertThat(failure(kv.put(p, "v")).isIndeterminate()).isFalse();
     }
 
     @Test

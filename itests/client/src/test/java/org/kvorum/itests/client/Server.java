@@ -21,7 +21,7 @@ import org.kvorum.itests.support.FreePorts;
 /** A cluster of one member: Kvorum in this process, or real etcd. */
 final class Server implements AutoCloseable {
     private final boolean etcd;
-    private final Path directory;
+    private Path directory;
     private final String url;
     private final Map<String, String> flags = new TreeMap<>();
     private @Nullable KvorumServer embedded;
@@ -101,6 +101,12 @@ final class Server implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Starts again without any data, as the same cluster. */
+    void loseData() {
+        directory = directory.resolve("again");
+        restart();
     }
 
     void restart() {

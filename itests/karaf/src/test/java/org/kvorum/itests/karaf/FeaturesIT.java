@@ -87,13 +87,18 @@ public class FeaturesIT {
         Files.writeString(
                 Path.of(System.getProperty("karaf.etc"), "org.kvorum.client-a.cfg"),
                 "name=a\nendpoints=localhost:" + System.getProperty("port.2379") + "\n");
-        await(() -> shell("service:list org.kvorum.api.client.KeyValue"), "kvorum.client = a");
+        await(FeaturesIT::client, "registered");
         if ((System.getProperty("os.name") + " " + System.getProperty("os.arch")).equals("Linux amd64")) {
             shell("feature:install kvorum-boringssl");
         }
         shell(first.get(1));
         await(() -> get("2379", "/health"), "\"health\":\"true\"");
-        await(() -> shell("service:list org.kvorum.api.client.KeyValue"), "kvorum.client = a");
+        await(FeaturesIT::client, "registered");
+    }
+
+    private static String client() throws Exception {
+        var found = context().getAllServiceReferences("org.kvorum.api.client.KeyValue", "(kvorum.client=a)");
+        return found == null ? "missing" : "registered";
     }
 
     private void watchForStops() {

@@ -3,6 +3,7 @@ package org.kvorum.api.client;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ProviderType;
@@ -47,7 +48,7 @@ public interface KeyValue {
 
     /** Deletes one key; completes with {@code true} if it existed. */
     default CompletableFuture<Boolean> delete(String key) {
-        return delete(Delete.key(key)).thenApply(done -> done.deleted() > 0);
+        return Futures.map(delete(Delete.key(key)), done -> done.deleted() > 0);
     }
 
     /** Runs a transaction, with at most 128 operations in each branch. */

@@ -48,28 +48,38 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.LIMIT_REACHED,
             ErrorCode.REQUEST_CANCELED);
 
+    /** What a member of etcd answers while it is removed. */
+    private static final String RAFT_STOPPED = "raft: stopped";
+
     private final ErrorCode code;
     private final StatusCode status;
+    private final boolean sent;
 
     /** Creates the exception with the usual text of the error. */
     public KvorumException(ErrorCode code) {
-        this(code, code.status(), code.text());
+        this(code, code.status(), code.text(), true);
     }
 
     /** Creates the exception with details, which follow the text of the error. */
     public KvorumException(ErrorCode code, String details) {
-        this(code, code.status(), code.text() + ": " + details);
+        this(code, code.status(), code.text() + ": " + details, true);
     }
 
     /** Creates the exception for the status of a gRPC call. */
     public KvorumException(StatusCode status, String text) {
-        this(ErrorCode.ofText(text), status, text);
+        this(ErrorCode.ofText(text), status, text, true);
     }
 
-    private KvorumException(ErrorCode code, StatusCode status, String text) {
+    private KvorumException(ErrorCode code, StatusCode status, String text, boolean sent) {
         super(text, null, false, false);
+        this.sent = sent;
         this.code = code;
         this.status = status;
+    }
+
+    /** Returns this error for a request that has not left the client, so that its outcome is known. */
+    public KvorumException beforeSending() {
+        return new KvorumException(code, status, getMessage(), false);
     }
 
     /** Returns the reason. */
@@ -89,7 +99,7 @@ public final class KvorumException extends RuntimeException {
 
     /** Returns whether the outcome is unknown: a write may have been applied or not. A read can simply be repeated. */
     public boolean isIndeterminate() {
-        return code == ErrorCode.OTHER ? !REFUSALS.contains(status) : INDETERMINATE.contains(code);
+        return sent && (code == ErrorCode.OTHER ? !REFUSALS.contains(status) : INDETERMINATE.contains(code));
     }
 
     /**
@@ -97,6 +107,6 @@ public final class KvorumException extends RuntimeException {
      * may be applied twice: guard it with a {@link Condition}.
      */
     public boolean isRetryable() {
-        return status == StatusCode.UNAVAILABLE || status == StatusCode.DEADLINE_EXCEEDED || TEMPORARY.contains(code);
+        return status == StatusCode.UNAVAILABLE || status == StatusCode.DEADLINE_EXCEEDED || TEMPORARY.contains(code) || getMessage().equals(RAFT_STOPPED);
     }
 }

@@ -5,10 +5,18 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Functions for futures and their failures. */
 public final class Futures {
     private Futures() {}
+
+    /** Returns {@code source.thenApply(function)}, except that giving up the result also cancels the source. */
+    public static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> function) {
+        var result = source.thenApply(function);
+        var unused = result.whenComplete((value, failure) -> source.cancel(false));
+        return result;
+    }
 
     /** Runs the job on this thread, and completes the future with its result or its exception. */
     public static <T> void complete(CompletableFuture<T> result, Callable<T> job) {

@@ -22,8 +22,7 @@ public final class CompareAndSet {
     /** Changes a value that is UTF-8 text; see {@link #update(KeyValue, Bytes, Function)}. */
     public static CompletableFuture<String> update(
             KeyValue keys, String key, Function<Optional<String>, String> change) {
-        return update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8))))
-                .thenApply(Bytes::toStringUtf8);
+        return Futures.map(update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8)))), Bytes::toStringUtf8);
     }
 
     /**
@@ -48,16 +47,21 @@ public final class CompareAndSet {
             CompletableFuture<Optional<Entry>> read,
             CompletableFuture<Bytes> result) {
         var unused = read.thenCompose(old -> {
+                    if (result.isDone()) {
+                        return CompletableFuture.<Void>completedFuture(null);
+                    }
                     var value = change.apply(old.map(Entry::value));
                     long revision = old.map(Entry::modRevision).orElse(0L);
                     var txn = Txn.when(Condition.number(
                                     key, Condition.Target.MOD_REVISION, Condition.Relation.EQUAL, revision))
                             .then(Put.of(key, value).lease(old.map(Entry::lease).orElse(0L)))
                             .otherwise(Get.of(KeyRange.single(key)));
-                    return keys.txn(txn).thenAccept(done -> {
+                    var write = keys.txn(txn);
+                    var unusedEnd = result.whenComplete((written, failure) -> write.cancel(false));
+                    return write.thenAccept(done -> {
                         if (done.succeeded()) {
                             result.complete(value);
-                        } else if (!result.isDone()) {
+                        } else {
                             attempt(
                                     keys,
                                     key,

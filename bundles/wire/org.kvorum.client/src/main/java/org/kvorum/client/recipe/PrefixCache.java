@@ -73,6 +73,10 @@ public final class PrefixCache implements AutoCloseable {
     static CompletableFuture<PrefixCache> open(
             Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         var cache = new PrefixCache(client, keys, listener);
+        var unused = cache.ready.exceptionally(failure -> {
+            cache.close();
+            return cache;
+        });
         cache.load();
         return cache.ready;
     }
@@ -194,9 +198,7 @@ public final class PrefixCache implements AutoCloseable {
                 watching = client.watch().watch(WatchRequest.of(keys).from(at + 1), new Changes());
             }
         }
-        if (!ready.complete(this) && ready.isCancelled()) {
-            close();
-        }
+        ready.complete(this);
     }
 
     private final class Changes implements WatchListener {

@@ -59,6 +59,10 @@ public final class Registration implements AutoCloseable {
      */
     public static CompletableFuture<Registration> open(Client client, Put put, Duration ttl, Executor later) {
         var registration = new Registration(client, put, ttl, later);
+        var unused = registration.first.exceptionally(failure -> {
+            registration.close();
+            return registration;
+        });
         registration.register();
         return registration.first;
     }
@@ -76,13 +80,8 @@ public final class Registration implements AutoCloseable {
                 .thenCompose(held -> write(held, over))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
-                        if (!first.complete(this) && first.isCancelled()) {
-                            close();
-                        }
-                    } else if (first.completeExceptionally(Futures.unwrap(failure))
-                            || first.isCancelled()) {
-                        close();
-                    } else if (!Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+                        first.complete(this);
+                    } else if (!first.completeExceptionally(Futures.unwrap(failure)) && !first.isCompletedExceptionally() && !Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
                         LoggerFactory.getLogger(Registration.class)
                                 .atWarn()
                                 .addKeyValue("key", put.key().toStringUtf8())
@@ -105,6 +104,9 @@ public final class Registration implements AutoCloseable {
             }
         });
         var unusedLoss = held.lost().thenRun(() -> over.complete(null));
+        if (over.isDone()) {
+            return over;
+        }
         return client.keyValue().put(put.lease(held.id())).thenAccept(written -> {
             var request =
                     WatchRequest.of(KeyRange.single(put.key())).deletesOnly().from(written.revision() + 1);

@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.text.JsonString;
@@ -19,8 +20,8 @@ import org.kvorum.text.JsonString;
  * as the address itself.
  */
 public final class ServiceDiscovery implements AutoCloseable {
-    /** Go writes this field before the metadata, which could have one of the same name. */
-    private static final Pattern ADDRESS = Pattern.compile("\"Addr\"\\s*:\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    /** A string of JSON, with its colon if it is a name, or a brace. */
+    private static final Pattern TOKEN = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"\\s*(:)?|[{}]");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
 
@@ -53,11 +54,8 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public static CompletableFuture<ServiceDiscovery> open(
             Client client, String service, Consumer<List<String>> listener) {
-        return PrefixCache.open(
-                        client,
-                        KeyRange.prefix(Bytes.utf8(service + "/")),
-                        cache -> (revision, events) -> listener.accept(addresses(cache)))
-                .thenApply(ServiceDiscovery::new);
+        var opening = PrefixCache.open(client, KeyRange.prefix(Bytes.utf8(service + "/")), cache -> (revision, events) -> listener.accept(addresses(cache)));
+        return Futures.map(opening, ServiceDiscovery::new);
     }
 
     /** Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
@@ -78,18 +76,25 @@ public final class ServiceDiscovery implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns the field {@code Addr} of the outermost object; empty if there is none. */
     private static String address(String value) {
-        var field = ADDRESS.matcher(value);
         if (!value.startsWith("{")) {
             return value;
         }
-        return !field.find()
-                ? ""
-                : ESCAPE.matcher(field.group(1))
+        int depth = 0;
+        var name = "";
+        for (var token = TOKEN.matcher(value); token.find(); ) {
+            if (token.group(1) == null) {
+                depth += token.group().equals("{") ? 1 : -1;
+            } else if (token.group(2) != null) {
+                name = token.group(1);
+            } else if (depth == 1 && name.equals("Addr")) {
+                return ESCAPE.matcher(token.group(1))
                         .replaceAll(escape -> Matcher.quoteReplacement(
-                                escape.group(1) == null
-                                        ? escape.group(2)
-                                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
+                                escape.group(1) == null ? escape.group(2) : Character.toString(Integer.parseInt(escape.group(1), 16))));
+            }
+        }
+        return "";
     }
 
     /** Stops following. */

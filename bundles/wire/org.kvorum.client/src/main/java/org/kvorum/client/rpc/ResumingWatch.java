@@ -46,6 +46,7 @@ public final class ResumingWatch implements AutoCloseable {
     private @Nullable Call call;
     private long next;
     private long clusterId;
+    private long newestRevision;
     private boolean created;
     private int failures;
     private int cancellations;
@@ -159,14 +160,14 @@ public final class ResumingWatch implements AutoCloseable {
 
     private void received(Call from, WatchResponse response) {
         if (clusterId != 0 && response.clusterId() != 0 && response.clusterId() != clusterId) {
-            close();
-            listener.ended(
-                    new KvorumException(
-                            StatusCode.FAILED_PRECONDITION,
-                            "the watch cannot continue, because its endpoint now belongs to another cluster; read the keys again"));
+            endForAnotherHistory("its endpoint now belongs to another cluster");
             return;
         }
         clusterId = response.clusterId() == 0 ? clusterId : response.clusterId();
+        if (response.created() && !response.canceled() && response.revision() < newestRevision) {
+            checkHistory(from, newestRevision);
+        }
+        newestRevision = Math.max(newestRevision, response.revision());
         if (response.canceled()) {
             if (++cancellations > CANCELLATIONS_MAX
                     || !retry(from, new RpcException(StatusCode.CANCELED, response.cancelReason()))) {
@@ -186,6 +187,28 @@ public final class ResumingWatch implements AutoCloseable {
         if (!response.created() || !created) {
             created = true;
             listener.received(response);
+        }
+    }
+
+    /** A member is behind a revision that the watch has seen. Either it lags, or the cluster has lost its history. */
+    private void checkHistory(Call from, long seen) {
+        var unused = source.revision(WireReader.findBytes(1, request)).whenComplete((revision, failure) -> {
+            if (failure != null) {
+                from.fail(Errors.isRetryable(failure)
+                        ? new RpcException(StatusCode.UNAVAILABLE, Errors.of(failure).getMessage())
+                        : Errors.status(failure));
+            } else if (revision < seen) {
+                serial.execute(() -> endForAnotherHistory(
+                        "the cluster has gone back from revision " + seen + " to " + revision + ", as after a restore"));
+            }
+        });
+    }
+
+    private void endForAnotherHistory(String reason) {
+        if (!over) {
+            close();
+            listener.ended(new KvorumException(
+                    StatusCode.FAILED_PRECONDITION, "the watch cannot continue, because " + reason + "; read the keys again"));
         }
     }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.rpc;
 
+import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Opens streams of the method {@code Watch} for a {@link ResumingWatch}. Thread-safe; never blocks. */
@@ -22,4 +24,12 @@ public interface WatchSource {
      * @param reopen must run later if the answer is {@code true}
      */
     boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen);
+
+    /**
+     * Completes with the revision of the cluster, by a linearizable read of a key. A source that cannot lose its history
+     * under a watch need not look.
+     */
+    default CompletableFuture<Long> revision(Bytes key) {
+        return CompletableFuture.completedFuture(Long.MAX_VALUE);
+    }
 }

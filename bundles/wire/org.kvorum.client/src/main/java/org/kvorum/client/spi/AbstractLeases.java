@@ -76,6 +76,6 @@ public abstract class AbstractLeases implements Leases {
 
     void close() {
         closed = true;
-        kept.forEach(KeptLease::abandon);
+        kept.forEach(lease -> lease.abandon(new KvorumException(ErrorCode.CLIENT_CLOSED).beforeSending()));
     }
 }

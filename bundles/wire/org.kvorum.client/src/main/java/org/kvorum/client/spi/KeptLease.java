@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.client.HeldLease;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.client.rpc.Errors;
@@ -32,6 +33,7 @@ public final class KeptLease implements HeldLease {
     /** Completes with {@code true} if the lease is lost, and with {@code false} if it is released. */
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
+    private volatile KvorumException lossReason = new KvorumException(ErrorCode.LEASE_NOT_FOUND);
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
 
     /** When the last successful renewal was requested. */
@@ -102,6 +104,18 @@ public final class KeptLease implements HeldLease {
         over.complete(true);
     }
 
+    void abandon(KvorumException reason) {
+        if (!over.isDone()) {
+            lossReason = reason;
+        }
+        abandon();
+    }
+
+    /** Returns why a lease is lost. */
+    static KvorumException lossReason(HeldLease lease) {
+        return lease instanceof KeptLease kept ? kept.lossReason : new KvorumException(ErrorCode.LEASE_NOT_FOUND);
+    }
+
     /** Returns the number of listeners for the loss of the lease. */
     public int listeners() {
         return listeners.size() + lost.getNumberOfDependents();
@@ -146,7 +160,7 @@ public final class KeptLease implements HeldLease {
         if (!over.isDone()) {
             renewedNanos = askedNanos;
             expiry.cancel();
-            expiry = scheduler.schedule(rest(TRUSTED_PERCENT, askedNanos), this::abandon);
+            expiry = scheduler.schedule(rest(TRUSTED_PERCENT, askedNanos), () -> abandon(new KvorumException(ErrorCode.UNREACHABLE, "the lease could not be renewed in time")));
             renewAfter(rest(33, askedNanos), 0);
         }
     }

@@ -35,7 +35,7 @@ final class LockAttempt {
         contenders.retain(key);
         var entering = contenders.enter(name, lease, value);
         then(entering, this::entered);
-        var unsubscribe = KeptLease.whenLost(lease, () -> fail(new KvorumException(ErrorCode.LEASE_NOT_FOUND)));
+        var unsubscribe = KeptLease.whenLost(lease, () -> fail(KeptLease.lossReason(lease)));
         var unusedEnd = result.whenComplete((lock, failure) -> {
             unsubscribe.run();
             if (failure != null) {

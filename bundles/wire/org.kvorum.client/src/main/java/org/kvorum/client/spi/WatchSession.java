@@ -2,6 +2,7 @@
 package org.kvorum.client.spi;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public final class WatchSession implements Watch.Watching {
         this.source = source;
         this.request = request;
         this.keys = WatchedKeys.of(request);
-        this.listener = listener;
+        this.listener = Objects.requireNonNull(listener, "listener");
         this.serial = new SerialExecutor(threads);
         this.next = request.startRevision();
         serial.execute(this::open);
