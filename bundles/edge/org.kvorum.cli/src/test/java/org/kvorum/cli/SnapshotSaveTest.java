@@ -72,7 +72,7 @@ final class SnapshotSaveTest {
         assertThat(served.terminal().run("snapshot", "save", file)).isZero();
         assertThat(served.output())
                 .containsPattern(
-                        "\r 1.0 kB / 2.0 kB \\[={25} {25}] 50% .*B/s *\r 2.0 kB / 2.0 kB \\[={50}] 100% .*B/s *\nSnap");
+                        "\r 1.0 kB / 2.0 kB \\[={15} {15}] 50% .*B/s *\r 2.0 kB / 2.0 kB \\[={30}] 100% .*B/s *\nSnap");
     }
 
     @Test

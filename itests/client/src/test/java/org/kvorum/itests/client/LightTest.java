@@ -83,7 +83,8 @@ final class LightTest {
             assertThat(server.embedded().client().keyValue().get("web/here:80").join())
                     .isPresent();
         }
-        var module = Files.writeString(directory.resolve("module-info.java"), "module app { requires org.kvorum.client; }");
+        var module =
+                Files.writeString(directory.resolve("module-info.java"), "module app { requires org.kvorum.client; }");
         assertThat(javax.tools.ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-p", String.join(File.pathSeparator, jars), module.toString()))
                 .isZero();

@@ -203,7 +203,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aWriteThatWasGivenUpIsNotSentLater() throws Exception {
-        try (var relay = new Relay(server); var far = patient(relay.url()).connect()) {
+        try (var relay = new Relay(server);
+                var far = patient(relay.url()).connect()) {
             relay.cut();
             far.keyValue().put(p + "cancelled", "v").cancel(false);
             var late = far.keyValue().put(p + "late", "v").orTimeout(1, TimeUnit.MILLISECONDS);
@@ -212,7 +213,9 @@ abstract class NetworkContract extends ClientContract {
             relay.heal();
             wanted.get();
             assertThat(count(p)).isEqualTo(1);
-            assertThat(failure(far.keyValue().put(Bytes.utf8(p), Bytes.wrap(new byte[5 << 20]))).code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
+            assertThat(failure(far.keyValue().put(Bytes.utf8(p), Bytes.wrap(new byte[5 << 20])))
+                            .code())
+                    .isEqualTo(ErrorCode.REQUEST_TOO_LARGE);
         }
     }
 

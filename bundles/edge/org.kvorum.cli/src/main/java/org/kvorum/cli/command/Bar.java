@@ -6,7 +6,8 @@ import org.kvorum.cli.text.HumanSize;
 
 /** A progress bar, printed only to a terminal. Not thread-safe. */
 public final class Bar implements AutoCloseable {
-    private static final int WIDTH = 50;
+    /** With its texts, the line must fit a terminal of 80 columns. */
+    private static final int WIDTH = 30;
 
     private final Call call;
     private final boolean shown;

@@ -107,6 +107,9 @@ public final class KvorumException extends RuntimeException {
      * may be applied twice: guard it with a {@link Condition}.
      */
     public boolean isRetryable() {
-        return status == StatusCode.UNAVAILABLE || status == StatusCode.DEADLINE_EXCEEDED || TEMPORARY.contains(code) || getMessage().equals(RAFT_STOPPED);
+        return status == StatusCode.UNAVAILABLE
+                || status == StatusCode.DEADLINE_EXCEEDED
+                || TEMPORARY.contains(code)
+                || getMessage().equals(RAFT_STOPPED);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.net;
 
+import java.util.Locale;
 import org.kvorum.text.HostPort;
 
 /**
@@ -21,8 +22,12 @@ record Endpoint(String text, String scheme, String authority) {
         if (mark < 0) {
             return new Endpoint(text, "", text);
         }
-        int slash = text.indexOf('/', mark + 3);
-        return new Endpoint(text, text.substring(0, mark), text.substring(mark + 3, slash < 0 ? text.length() : slash));
+        // As in Go, a user, a path and a query are ignored.
+        var authority = text.substring(mark + 3).split("[/?#]", -1)[0];
+        return new Endpoint(
+                text,
+                text.substring(0, mark).toLowerCase(Locale.ROOT),
+                authority.substring(authority.lastIndexOf('@') + 1));
     }
 
     /** Returns whether to use TLS; without a scheme, the default decides. */

@@ -22,7 +22,9 @@ public final class CompareAndSet {
     /** Changes a value that is UTF-8 text; see {@link #update(KeyValue, Bytes, Function)}. */
     public static CompletableFuture<String> update(
             KeyValue keys, String key, Function<Optional<String>, String> change) {
-        return Futures.map(update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8)))), Bytes::toStringUtf8);
+        return Futures.map(
+                update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8)))),
+                Bytes::toStringUtf8);
     }
 
     /**

@@ -81,7 +81,9 @@ public final class Registration implements AutoCloseable {
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         first.complete(this);
-                    } else if (!first.completeExceptionally(Futures.unwrap(failure)) && !first.isCompletedExceptionally() && !Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+                    } else if (!first.completeExceptionally(Futures.unwrap(failure))
+                            && !first.isCompletedExceptionally()
+                            && !Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
                         LoggerFactory.getLogger(Registration.class)
                                 .atWarn()
                                 .addKeyValue("key", put.key().toStringUtf8())

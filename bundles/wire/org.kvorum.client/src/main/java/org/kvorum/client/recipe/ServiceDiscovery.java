@@ -54,7 +54,10 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public static CompletableFuture<ServiceDiscovery> open(
             Client client, String service, Consumer<List<String>> listener) {
-        var opening = PrefixCache.open(client, KeyRange.prefix(Bytes.utf8(service + "/")), cache -> (revision, events) -> listener.accept(addresses(cache)));
+        var opening = PrefixCache.open(
+                client,
+                KeyRange.prefix(Bytes.utf8(service + "/")),
+                cache -> (revision, events) -> listener.accept(addresses(cache)));
         return Futures.map(opening, ServiceDiscovery::new);
     }
 
@@ -91,7 +94,9 @@ public final class ServiceDiscovery implements AutoCloseable {
             } else if (depth == 1 && name.equals("Addr")) {
                 return ESCAPE.matcher(token.group(1))
                         .replaceAll(escape -> Matcher.quoteReplacement(
-                                escape.group(1) == null ? escape.group(2) : Character.toString(Integer.parseInt(escape.group(1), 16))));
+                                escape.group(1) == null
+                                        ? escape.group(2)
+                                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
             }
         }
         return "";

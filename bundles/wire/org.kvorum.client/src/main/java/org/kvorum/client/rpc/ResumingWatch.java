@@ -194,12 +194,15 @@ public final class ResumingWatch implements AutoCloseable {
     private void checkHistory(Call from, long seen) {
         var unused = source.revision(WireReader.findBytes(1, request)).whenComplete((revision, failure) -> {
             if (failure != null) {
-                from.fail(Errors.isRetryable(failure)
-                        ? new RpcException(StatusCode.UNAVAILABLE, Errors.of(failure).getMessage())
-                        : Errors.status(failure));
+                from.fail(
+                        Errors.isRetryable(failure)
+                                ? new RpcException(
+                                        StatusCode.UNAVAILABLE,
+                                        Errors.of(failure).getMessage())
+                                : Errors.status(failure));
             } else if (revision < seen) {
-                serial.execute(() -> endForAnotherHistory(
-                        "the cluster has gone back from revision " + seen + " to " + revision + ", as after a restore"));
+                serial.execute(() -> endForAnotherHistory("the cluster has gone back from revision " + seen + " to "
+                        + revision + ", as after a restore"));
             }
         });
     }
@@ -208,7 +211,8 @@ public final class ResumingWatch implements AutoCloseable {
         if (!over) {
             close();
             listener.ended(new KvorumException(
-                    StatusCode.FAILED_PRECONDITION, "the watch cannot continue, because " + reason + "; read the keys again"));
+                    StatusCode.FAILED_PRECONDITION,
+                    "the watch cannot continue, because " + reason + "; read the keys again"));
         }
     }
 

@@ -116,8 +116,13 @@ public final class RpcClient {
 
             @Override
             public CompletableFuture<Long> revision(Bytes key) {
-                var count = new WireWriter(16).bytes(1, key.isEmpty() ? Bytes.of((byte) 0) : key).bool(9, true);
-                return call(Method.RANGE, count.toBytes(), CallOptions.within(Duration.ofSeconds(10)).with(metadata))
+                var count = new WireWriter(16)
+                        .bytes(1, key.isEmpty() ? Bytes.of((byte) 0) : key)
+                        .bool(9, true);
+                return call(
+                                Method.RANGE,
+                                count.toBytes(),
+                                CallOptions.within(Duration.ofSeconds(10)).with(metadata))
                         .thenApply(Messages::revision);
             }
         };

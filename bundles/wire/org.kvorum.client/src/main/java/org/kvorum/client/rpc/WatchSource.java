@@ -26,8 +26,8 @@ public interface WatchSource {
     boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen);
 
     /**
-     * Completes with the revision of the cluster, by a linearizable read of a key. A source that cannot lose its history
-     * under a watch need not look.
+     * Completes with the revision of the cluster, by a linearizable read of a key. A source that cannot lose its
+     * history under a watch need not look.
      */
     default CompletableFuture<Long> revision(Bytes key) {
         return CompletableFuture.completedFuture(Long.MAX_VALUE);

@@ -160,7 +160,10 @@ public final class KeptLease implements HeldLease {
         if (!over.isDone()) {
             renewedNanos = askedNanos;
             expiry.cancel();
-            expiry = scheduler.schedule(rest(TRUSTED_PERCENT, askedNanos), () -> abandon(new KvorumException(ErrorCode.UNREACHABLE, "the lease could not be renewed in time")));
+            expiry = scheduler.schedule(
+                    rest(TRUSTED_PERCENT, askedNanos),
+                    () -> abandon(
+                            new KvorumException(ErrorCode.UNREACHABLE, "the lease could not be renewed in time")));
             renewAfter(rest(33, askedNanos), 0);
         }
     }
