@@ -8,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A log file that is moved away when it is full. The bytes of one write stay in one file, and are not buffered. One
@@ -23,6 +24,7 @@ public final class RotatingFile extends OutputStream {
 
     /** Names the old files, and decides how long they are kept. */
     @FunctionalInterface
+    @ConsumerType
     public interface Backups {
         /** Renames or deletes the full file, which is closed. */
         void add(Path full) throws IOException;

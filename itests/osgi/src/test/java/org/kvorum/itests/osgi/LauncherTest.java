@@ -104,14 +104,14 @@ class LauncherTest {
         return home;
     }
 
+    /** Does not enter the cache, which other tests change meanwhile. */
     private static void copy(Path from, Path to) throws IOException {
-        try (var files = Files.walk(from)) {
-            for (var file : files.filter(file -> !file.startsWith(from.resolve("cache")))
-                    .toList()) {
-                Files.copy(
-                        file,
-                        to.resolve(from.relativize(file).toString()),
-                        java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(from, to, java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        if (Files.isDirectory(from)) {
+            try (var files = Files.list(from)) {
+                for (var file : files.filter(file -> !file.endsWith("cache")).toList()) {
+                    copy(file, to.resolve(file.getFileName()));
+                }
             }
         }
     }

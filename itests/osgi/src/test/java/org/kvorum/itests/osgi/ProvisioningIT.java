@@ -54,6 +54,8 @@ public class ProvisioningIT extends ContainerFixture {
         var descriptions = components.getComponentDescriptionDTOs();
         assertThat(descriptions).hasSizeGreaterThan(15);
         assertThat(descriptions)
+                // A client exists only for a configuration.
+                .filteredOn(description -> !description.name.equals("org.kvorum.client"))
                 .allSatisfy(description -> assertThat(components.getComponentConfigurationDTOs(description))
                         .as(description.name)
                         .isNotEmpty()

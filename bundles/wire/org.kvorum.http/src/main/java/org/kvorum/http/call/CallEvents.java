@@ -2,8 +2,10 @@
 package org.kvorum.http.call;
 
 import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Receives what happens to a call. Called on the event loop of the connection; must not block. */
+@ConsumerType
 public interface CallEvents {
     /** Called for each message of the client. */
     void onMessage(Request message);

@@ -5,11 +5,13 @@ import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is
  * ignored. Thread-safe; never blocks.
  */
+@ProviderType
 public interface Exchange {
     /** Returns the full name of the method, for example {@code grpc.health.v1.Health/Check}. */
     String method();

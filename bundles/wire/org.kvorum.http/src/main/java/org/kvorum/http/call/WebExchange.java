@@ -4,11 +4,13 @@ package org.kvorum.http.call;
 import io.netty.channel.Channel;
 import java.util.Map;
 import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A request that is not for gRPC, for example for a page, and the way to its client. After the end, all output is
  * ignored. Thread-safe; never blocks.
  */
+@ProviderType
 public interface WebExchange {
     /**
      * Returns the headers by their lower-case names, including {@code :method}, {@code :path} and {@code :authority}.

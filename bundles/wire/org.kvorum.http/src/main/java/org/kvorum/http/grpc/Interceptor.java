@@ -10,6 +10,7 @@ import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * What a server does before and after the handlers of its calls. By default, each call reaches its handler at once, and
@@ -19,6 +20,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface Interceptor {
     /** A stream that can be ended from outside. */
     @FunctionalInterface
+    @ProviderType
     interface Stream {
         /** Ends the stream with the error. Its handler is notified of a cancellation. */
         void abort(RpcException error);

@@ -14,6 +14,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.sockets.Defects;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are refused after a
@@ -42,6 +43,7 @@ public final class LongAnswers implements AutoCloseable {
             new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
     /** The receiver of a long message. */
+    @ConsumerType
     public interface Sink {
         /**
          * Returns the name under which the message competes with others for the budget: the client, and the kind of

@@ -2,9 +2,11 @@
 package org.kvorum.http.web;
 
 import org.kvorum.api.web.WebPages;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** Selects the handler for a request. Called on event loops; must not block. */
 @FunctionalInterface
+@ConsumerType
 public interface HttpRouter {
     /** Starts to serve a request after its headers have arrived. Returns the receiver of the body. */
     HttpBody open(HttpExchange exchange);
