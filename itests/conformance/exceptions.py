@@ -62,7 +62,7 @@ EXCEPTIONS = [
     Replaced("size-not-in-use", "engines store differently", r"\b\d+%", "SHARE"),
     Replaced("table-width", "the replaced texts had a different width", r"(?<=[│├┌└┬┼┴┤]) +| +(?=│)|─+", ""),
     Replaced("alarm-text", "Go's protobuf prints one or two spaces, by chance", r" +(?=alarm:NOSPACE)", " "),
-    Replaced("remaining", "the commands before took different times", r'(?<=remaining\()49\d(?=s\))|(?<="TTL": ")9\d(?=")', "REMAINING"),
+    Replaced("remaining", "the commands before took different times", r'(?<=remaining\()(?:4|9|19)9\d(?=s\))|(?<="TTL": ")9\d(?=")', "REMAINING"),
     Sorted("attached-keys", "a lease's keys are a set", words=r"(?<=attached keys\(\[)[^]]+"),
     Sorted("checks", "health checks are a set", lines=r"^\[[+-]\]"),
     Replaced("index-of-users", "etcd also sends reads of users and roles through its log", r"(?<=true, false, 2, )\d{2,}, \d{2,}(?=, , , false$)", "INDEX"),
