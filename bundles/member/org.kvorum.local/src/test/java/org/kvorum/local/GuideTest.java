@@ -45,6 +45,7 @@ final class GuideTest {
             for (int i = 0; i < 12_000 && listener.limits().size() < 2; i++) {
                 LockSupport.parkNanos(10_000_000);
             }
+            whiteboard.removeWatch(services.watch());
         }
         assertThat(listener.limits()).containsOnly(Map.entry("conf/a", "1"), Map.entry("conf/b", "2"));
     }

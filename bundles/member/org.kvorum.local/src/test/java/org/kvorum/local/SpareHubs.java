@@ -101,13 +101,18 @@ final class SpareHubs implements WatchHubFactory, WatchHub {
     }
 
     @Override
-    public synchronized void close() {
-        if (present != null) {
-            present.close();
+    public void close() {
+        List<EventLoop> ending;
+        synchronized (this) {
+            if (present != null) {
+                present.close();
+            }
+            hubs.forEach(WatchHub::close);
+            hubs.clear();
+            ending = List.copyOf(loops);
+            loops.clear();
         }
-        hubs.forEach(WatchHub::close);
-        loops.forEach(EventLoop::close);
-        hubs.clear();
-        loops.clear();
+        // without the lock, which a task of a loop may need
+        ending.forEach(EventLoop::close);
     }
 }

@@ -33,7 +33,7 @@ public final class WatchSession implements Watch.Watching {
     /** Belongs to {@link #serial}. */
     private @Nullable ResumingWatch stream;
 
-    /** Creates a watch, and starts it. The listener runs on the threads. */
+    /** Creates a watch that is not started yet. The listener runs on the threads. */
     WatchSession(WatchSource source, WatchRequest request, WatchListener listener, Executor threads) {
         this.source = source;
         this.request = request;
@@ -41,6 +41,9 @@ public final class WatchSession implements Watch.Watching {
         this.listener = Objects.requireNonNull(listener, "listener");
         this.serial = new SerialExecutor(threads);
         this.next = request.startRevision();
+    }
+
+    void start() {
         serial.execute(this::open);
     }
 

@@ -50,7 +50,9 @@ public final class Watches implements Watch {
             var unused = creation.whenComplete((done, failure) -> starting.remove(creation));
         }
         var reason = closed;
-        if (reason != null) {
+        if (reason == null) {
+            session.start();
+        } else {
             session.end(reason);
         }
         return session;
