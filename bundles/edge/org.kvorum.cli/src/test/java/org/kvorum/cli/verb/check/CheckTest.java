@@ -115,7 +115,7 @@ class CheckTest {
         assertThat(run.output())
                 .startsWith(
                         "Start data scale check for work load [200 key-value pairs, 1024 bytes per key-value, 3 concurrent clients].\n\r 1 / 200 [")
-                .contains("\r 100 / 200 [" + "=".repeat(25) + " ".repeat(25) + "] 50%\r")
+                .contains("\r 100 / 200 [" + "=".repeat(15) + " ".repeat(15) + "] 50%\r")
                 .containsPattern("] 100%\nPASS: Approximate system memory used : -?\\d+\\.\\d\\d MB\\.\n$");
         assertThat(member.keys("/etcdctl-check-datascale/")).isEmpty();
     }
