@@ -13,7 +13,7 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 
-/** What the services for locks and elections share: each call is a client of the member. */
+/** The base of the services for locks and elections. Each call acts as a client of the member. */
 abstract class QueueService implements RpcService {
     private final Member member;
     private final Environment environment;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What every command has and uses: its description, one run of it, and blocking calls of the cluster. */
+/** This package describes a command, runs it, and makes its blocking calls to the cluster. */
 @NullMarked
 package org.kvorum.cli.command;
 

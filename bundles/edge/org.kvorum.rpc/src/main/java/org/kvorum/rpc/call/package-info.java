@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * What a member does before and after the handlers of its calls: admission, users, traces and the log of slow calls.
- */
+/** This package admits the calls of a member, identifies their users, traces them, and logs the slow ones. */
 @NullMarked
 package org.kvorum.rpc.call;
 

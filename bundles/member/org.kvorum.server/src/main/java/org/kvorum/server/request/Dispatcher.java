@@ -19,7 +19,7 @@ import org.kvorum.server.runtime.Lifecycle;
 
 /** Takes requests through the admission to their actions. Their answers fail when the member stops. Thread-safe. */
 public record Dispatcher(Admission admission, Writes writes, Lifecycle lifecycle) {
-    /** What a request touches that shows the whole database. */
+    /** A read of all keys, for requests that show the whole database. */
     static final List<Touch> ALL_KEYS = List.of(Touch.read(KeyRange.prefix(Bytes.EMPTY)));
 
     /** Admits a command and replicates it. */

@@ -14,7 +14,7 @@ import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.server.settings.ServerSettings;
 
 /**
- * What exists before the data of a member is opened, and what most of its code needs. Thread-safe.
+ * The settings, loops and telemetry of a member. They exist before its data is opened. Thread-safe.
  *
  * @param tracer returns the tracer; {@code null} while there is none
  */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What all code of a member runs on: its loops, their watchdog, and its life cycle. */
+/** The loops of a member, their watchdog, and its life cycle. */
 @NullMarked
 package org.kvorum.server.runtime;
 
