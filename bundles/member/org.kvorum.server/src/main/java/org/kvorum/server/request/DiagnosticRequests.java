@@ -13,6 +13,7 @@ import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
+import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.policy.Policy;
 import org.kvorum.api.telemetry.Metrics;
@@ -65,6 +66,11 @@ public record DiagnosticRequests(
     @Override
     public List<Usage> usage() {
         return policy.usage();
+    }
+
+    @Override
+    public SpaceStatus space() {
+        return SpaceStatus.UNKNOWN;
     }
 
     @Override

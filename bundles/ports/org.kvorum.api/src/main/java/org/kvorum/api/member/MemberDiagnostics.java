@@ -33,6 +33,9 @@ public interface MemberDiagnostics {
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();
 
+    /** Returns the last measurement of the room that this member has for its data. Cheap. */
+    SpaceStatus space();
+
     /** Returns the state of this member's Raft node; on the leader it includes the progress of every other member. */
     CompletableFuture<RaftStatus> raft();
 
