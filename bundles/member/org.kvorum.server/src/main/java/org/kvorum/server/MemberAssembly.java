@@ -212,7 +212,7 @@ final class MemberAssembly {
                         cluster.versions),
                 new UserRequests(dispatcher, machine.auth(), logins),
                 new DiagnosticRequests(
-                        dispatcher, runtime, reporter, data.membership(), raft.peers, raft.consensus, state.policy));
+                        dispatcher, runtime, reporter, data.membership(), raft.peers, raft.consensus, state.policy, state.space));
     }
 
     private Applier newApplier(Writes writes) {
@@ -264,6 +264,7 @@ final class MemberAssembly {
         data.accept().run();
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();
+        state.space.start();
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
         raft.consensus.start();
@@ -298,6 +299,7 @@ final class MemberAssembly {
                         () -> raft.proposals.end(ErrorCode.STOPPED),
                         tenant,
                         runtime.watchdog()::close,
+                        state.space,
                         cluster.joining::stop,
                         logins,
                         state.machine.auth(),

@@ -25,6 +25,7 @@ import org.kvorum.server.lease.LeaseClock;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.settings.HeapUse;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.space.SpaceWatch;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.start.TrackingEnvironment;
@@ -44,6 +45,7 @@ final class StateAssembly {
     final Policy policy;
     final WatchHub hub;
     final Quota quota;
+    final SpaceWatch space;
     final RequestTimes times;
 
     StateAssembly(MemberRuntime runtime, Parts parts, MemberData data, TrackingEnvironment resources) {
@@ -71,6 +73,7 @@ final class StateAssembly {
         hub = parts.watches()
                 .open(store, watchOptions, environment, runtime.loops().watch());
         quota = new Quota(backend, options::quotaBytes, new HeapUse(memory));
+        space = resources.track(new SpaceWatch(runtime, quota, store));
         times = new RequestTimes(
                 LoggerFactory.getLogger(RequestTimes.class),
                 runtime.ticker(),

@@ -185,6 +185,32 @@ final class KeyHistory extends KeyEntry {
                 + (long) Long.BYTES * chunks[number].length;
     }
 
+    /** Counts the puts whose value is no longer the current one. */
+    int oldPuts() {
+        int last = position(end);
+        int puts = 0;
+        for (int number = 0; number <= last >>> SIZE_BITS; number++) {
+            for (int at = 0; at < size(number, last); at++) {
+                puts += isTombstone(chunks[number], at) ? 0 : 1;
+            }
+        }
+        return live ? puts - 1 : puts;
+    }
+
+    /** Returns the state after one of the {@link #oldPuts}; 0 is the oldest. */
+    KeyState oldPut(int index) {
+        int last = position(end);
+        int puts = 0;
+        for (int number = 0; number <= last >>> SIZE_BITS; number++) {
+            for (int at = 0; at < size(number, last); at++) {
+                if (!isTombstone(chunks[number], at) && puts++ == index) {
+                    return state(number << SIZE_BITS | (at + 1), KeyState.UNKNOWN);
+                }
+            }
+        }
+        throw new IndexOutOfBoundsException(index);
+    }
+
     /** Adds a change after the given number of changes in a chunk, and returns the new {@link #end}. */
     private long append(int lastNumber, int lastSize, KeyState change) {
         int number = lastNumber;

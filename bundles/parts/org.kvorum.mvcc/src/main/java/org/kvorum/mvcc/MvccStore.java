@@ -17,6 +17,7 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvListener;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.storage.Backend;
@@ -365,6 +366,11 @@ final class MvccStore implements KvStore {
     @Override
     public long keys() {
         return published.root().live;
+    }
+
+    @Override
+    public List<PrefixSize> largestPrefixes(int countMax) {
+        return Prefixes.largest(SizeSampler.sample(published.root(), backend), countMax);
     }
 
     @Override

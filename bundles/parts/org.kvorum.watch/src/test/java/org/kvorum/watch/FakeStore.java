@@ -14,6 +14,7 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvListener;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.storage.StoreView;
@@ -199,6 +200,11 @@ final class FakeStore implements KvStore {
 
     @Override
     public void replaceBy(Successor successor, Runnable switchOver) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<PrefixSize> largestPrefixes(int countMax) {
         throw new UnsupportedOperationException();
     }
 

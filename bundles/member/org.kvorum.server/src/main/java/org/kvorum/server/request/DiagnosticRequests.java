@@ -23,6 +23,7 @@ import org.kvorum.raft.RaftStatus;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.space.SpaceWatch;
 
 /** The requests for the inner state of the member. */
 public record DiagnosticRequests(
@@ -32,7 +33,8 @@ public record DiagnosticRequests(
         Membership membership,
         Peers peers,
         ConsensusLoop consensus,
-        Policy policy)
+        Policy policy,
+        SpaceWatch spaceWatch)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
@@ -70,7 +72,7 @@ public record DiagnosticRequests(
 
     @Override
     public SpaceStatus space() {
-        return SpaceStatus.UNKNOWN;
+        return spaceWatch.status();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -189,6 +190,11 @@ public final class TrackingEnvironment implements Environment {
         @Override
         public boolean isOnlyName(Path file) throws IOException {
             return disk.isOnlyName(file);
+        }
+
+        @Override
+        public OptionalLong freeBytes(Path directory) {
+            return disk.freeBytes(directory);
         }
 
         @Override

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
@@ -89,6 +90,13 @@ final class SystemDisk implements Disk {
         return file.getFileSystem().supportedFileAttributeViews().contains("unix")
                 && !Files.isSymbolicLink(file)
                 && Files.getAttribute(file, "unix:nlink").equals(1);
+    }
+
+    /** Does not ask a {@code FileStore}, which needs a mount point that some containers do not show. */
+    @Override
+    public OptionalLong freeBytes(Path directory) {
+        var file = directory.toFile();
+        return file.getTotalSpace() == 0 ? OptionalLong.empty() : OptionalLong.of(file.getUsableSpace());
     }
 
     @Override

@@ -4,6 +4,7 @@ package org.kvorum.api.env;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -41,6 +42,9 @@ public interface Disk {
      * hard link. {@code false} if unknown.
      */
     boolean isOnlyName(Path file) throws IOException;
+
+    /** Returns how many more bytes this process may write to the disk of a directory; empty if unknown. */
+    OptionalLong freeBytes(Path directory);
 
     /** Makes creations, renames and deletions in the directory durable. */
     void syncDirectory(Path directory) throws IOException;

@@ -145,6 +145,12 @@ public interface KvStore extends AutoCloseable {
     KeyUsage usage(KeyRange range);
 
     /**
+     * Estimates which prefixes hold the most bytes, history included; the largest first. Visits the whole index, and
+     * reads a few hundred records at most.
+     */
+    List<PrefixSize> largestPrefixes(int countMax);
+
+    /**
      * The heap that the deletion of one key needs until it is in the storage engine, approximately. {@link #indexBytes}
      * includes what long keys need beyond this.
      */

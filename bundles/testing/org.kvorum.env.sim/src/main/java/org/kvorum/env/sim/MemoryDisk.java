@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -305,6 +306,14 @@ public final class MemoryDisk implements Disk {
     @Override
     public boolean isOnlyName(Path file) {
         return true;
+    }
+
+    /** Unknown until {@link #setCapacity} is called. */
+    @Override
+    public synchronized OptionalLong freeBytes(Path directory) {
+        return sectorsMax == Long.MAX_VALUE
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(0, sectorsMax * SectorFile.SECTOR_BYTES - usedBytes()));
     }
 
     @Override
