@@ -3,6 +3,7 @@ package org.kvorum.cli;
 
 import java.io.IOException;
 import java.util.List;
+import org.kvorum.client.net.Page;
 import org.kvorum.client.rpc.RpcClient;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -23,12 +24,12 @@ public interface Connections extends AutoCloseable {
     RpcClient to(String endpoint);
 
     /**
-     * Returns the body of an HTTP GET request to an endpoint.
+     * Returns the answer to an HTTP GET request to an endpoint.
      *
      * @param path begins with a slash
      * @throws IOException if the endpoint has no such page or cannot be reached
      */
-    String page(String endpoint, String path) throws IOException;
+    Page page(String endpoint, String path) throws IOException;
 
     @Override
     void close();

@@ -16,6 +16,7 @@ import org.kvorum.cli.command.GoStatus;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
+import org.kvorum.client.net.Page;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
@@ -91,7 +92,7 @@ public final class NetworkConnections implements Connections {
     }
 
     @Override
-    public String page(String endpoint, String path) throws IOException {
+    public Page page(String endpoint, String path) throws IOException {
         return dialer.page(endpoint, path, timeout);
     }
 

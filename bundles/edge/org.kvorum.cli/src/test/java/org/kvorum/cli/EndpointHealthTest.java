@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kvorum.client.net.Page;
 import org.kvorum.client.rpc.RpcClient;
 
 final class EndpointHealthTest {
@@ -27,7 +28,7 @@ final class EndpointHealthTest {
         }
 
         @Override
-        public String page(String endpoint, String path) throws IOException {
+        public Page page(String endpoint, String path) throws IOException {
             throw new IOException("nothing is served over HTTP");
         }
 

@@ -110,7 +110,7 @@ final class FlagConnectorTest {
         var streams = new Streams(
                 InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
         try (var connections = new FlagConnector(new SystemHost(Map.of()), streams).connect(values)) {
-            return connections.page(endpoint, "/metrics");
+            return connections.page(endpoint, "/metrics").body();
         }
     }
 

@@ -2,7 +2,7 @@
 package org.kvorum.cli.command;
 
 import java.util.function.LongFunction;
-import org.kvorum.cli.text.HumanSize;
+import org.kvorum.text.HumanSize;
 
 /** A progress bar, printed only to a terminal. Not thread-safe. */
 public final class Bar implements AutoCloseable {

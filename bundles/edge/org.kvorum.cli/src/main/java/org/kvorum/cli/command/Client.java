@@ -23,6 +23,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.Stop;
+import org.kvorum.client.net.Page;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
@@ -61,7 +62,7 @@ public final class Client implements AutoCloseable {
         return connections.endpoints();
     }
 
-    public String page(String endpoint, String path) throws IOException {
+    public Page page(String endpoint, String path) throws IOException {
         return connections.page(endpoint, path);
     }
 

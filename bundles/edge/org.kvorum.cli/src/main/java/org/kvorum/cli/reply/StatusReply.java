@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.cli.text.Hex;
-import org.kvorum.cli.text.HumanSize;
 import org.kvorum.cli.text.Table;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
+import org.kvorum.text.HumanSize;
 
 public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implements Reply {
     private static final List<String> HEAD = List.of(

@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.NetworkConnections;
 import org.kvorum.client.net.ConnectionOptions;
+import org.kvorum.client.net.Page;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.tls.TlsFiles;
@@ -58,8 +59,8 @@ public class PlainConnections implements Connections {
     }
 
     @Override
-    public String page(String endpoint, String path) throws IOException {
-        return page.isPresent() ? page.get() : real.page(endpoint, path);
+    public Page page(String endpoint, String path) throws IOException {
+        return page.isPresent() ? Page.of(page.get()) : real.page(endpoint, path);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.kvorum.text.HumanSize;
 
 class GoTextsTest {
     @Test

@@ -76,7 +76,7 @@ final class ProxyPages implements WebPages, AutoCloseable {
         var reason = "";
         for (var endpoint : endpoints) {
             try {
-                var page = dialer.page(endpoint, "/metrics", PAGE_TIMEOUT);
+                var page = dialer.page(endpoint, "/metrics", PAGE_TIMEOUT).body();
                 return new WebResponse(200, "text/plain; version=0.0.4; charset=utf-8", Map.of(), Bytes.utf8(page));
             } catch (IOException e) {
                 reason = endpoint + ": " + e.getMessage();

@@ -12,6 +12,7 @@ import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +41,8 @@ public final class Dialer {
     private final Map<Thread, Socket> opening = new ConcurrentHashMap<>();
 
     private @Nullable SocketTls tls;
+
+    private record Response(String text, Optional<Instant> certificateEnd) {}
 
     /** What is done with a new socket, within the timeout. */
     @FunctionalInterface
@@ -97,27 +100,30 @@ public final class Dialer {
     }
 
     /**
-     * Returns the body of an HTTP GET request.
+     * Returns the answer to an HTTP GET request.
      *
      * @param path begins with a slash
      * @param timeout for the whole request; zero for no limit
      * @throws IOException if the endpoint cannot be reached, or does not answer with the status 200
      */
-    public String page(String endpoint, String path, Duration timeout) throws IOException {
+    public Page page(String endpoint, String path, Duration timeout) throws IOException {
         var parsed = Endpoint.parse(endpoint);
         var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
         var response = dial(parsed, 0, "http/1.1", timeout, (socket, raw) -> {
             try (raw) {
+                var certificateEnd = Page.certificateEndOf(socket);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-                return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                return new Response(
+                        new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8), certificateEnd);
             }
         });
-        int body = response.indexOf("\r\n\r\n");
-        if (body < 0 || !response.startsWith(" 200", "HTTP/1.0".length())) {
-            throw new IOException(endpoint + path + " answers \""
-                    + response.lines().findFirst().orElse("") + "\"");
+        var text = response.text();
+        int body = text.indexOf("\r\n\r\n");
+        if (body < 0 || !text.startsWith(" 200", "HTTP/1.0".length())) {
+            throw new IOException(
+                    endpoint + path + " answers \"" + text.lines().findFirst().orElse("") + "\"");
         }
-        return response.substring(body + 4);
+        return new Page(text.substring(body + 4), Page.dateIn(text.substring(0, body)), response.certificateEnd());
     }
 
     /**

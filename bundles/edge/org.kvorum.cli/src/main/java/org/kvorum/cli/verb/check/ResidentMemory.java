@@ -17,6 +17,7 @@ final class ResidentMemory {
         try {
             Optional<String> line = call.client()
                     .page(endpoint, "/metrics")
+                    .body()
                     .lines()
                     .filter(text -> text.startsWith(NAME + " "))
                     .findFirst();

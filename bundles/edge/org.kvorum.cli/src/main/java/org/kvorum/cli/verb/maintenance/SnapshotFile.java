@@ -25,10 +25,10 @@ import org.kvorum.cli.command.Call;
 import org.kvorum.cli.command.Client;
 import org.kvorum.cli.command.GoStatus;
 import org.kvorum.cli.command.Responses;
-import org.kvorum.cli.text.HumanSize;
 import org.kvorum.proto.etcdserverpb.SnapshotRequest;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import org.kvorum.text.GoDuration;
+import org.kvorum.text.HumanSize;
 
 /** Downloads the database of one server into a file, which appears only when it is complete and synced to disk. */
 final class SnapshotFile {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.cli.text;
+package org.kvorum.text;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -12,6 +12,7 @@ public final class HumanSize {
 
     private HumanSize() {}
 
+    /** Returns the size with its unit. */
     public static String of(long bytes) {
         if (bytes < 10) {
             return bytes + " B";
