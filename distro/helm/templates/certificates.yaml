@@ -1,0 +1,34 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $name := include "kvorum.name" . }}
+{{- range $port := list "client" "peer" }}
+{{- $tls := get $.Values.tls $port }}
+{{- if $tls.issuerRef }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name }}-{{ $port }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" $ | nindent 4 }}
+spec:
+  secretName: {{ include "kvorum.secret" (list $ $port) }}
+  issuerRef:
+    {{- toYaml $tls.issuerRef | nindent 4 }}
+  commonName: {{ $name }}-{{ $port }}
+  privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}
+  usages: [digital signature, server auth, client auth]
+  dnsNames:
+    - "*.{{ include "kvorum.domain" $ }}"
+    {{- if eq $port "client" }}
+    - {{ include "kvorum.host" $ }}
+    - {{ $name }}.{{ $.Release.Namespace }}.svc
+    - {{ $name }}.{{ $.Release.Namespace }}
+    - {{ $name }}
+    - localhost
+    {{- range $tls.extraDnsNames }}
+    - {{ quote . }}
+    {{- end }}
+    {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,36 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+# For clients. It leads only to members that are ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "kvorum.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector:
+    {{- include "kvorum.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+---
+# Gives each member its host name. A member needs it before it can become ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "kvorum.name" . }}-members
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "kvorum.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    - {name: peer, port: 2380, targetPort: peer}

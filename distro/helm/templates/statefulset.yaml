@@ -1,0 +1,184 @@
+{{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
+{{- $name := include "kvorum.name" . }}
+{{- $domain := include "kvorum.domain" . }}
+{{- $client := include "kvorum.scheme" .Values.tls.client }}
+{{- $peer := include "kvorum.scheme" .Values.tls.peer }}
+{{- $clientSecret := include "kvorum.secret" (list . "client") }}
+{{- $peerSecret := include "kvorum.secret" (list . "peer") -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
+spec:
+  replicas: {{ int .Values.replicas }}
+  serviceName: {{ $name }}-members
+  # No member is ready without the others, so they must start together.
+  podManagementPolicy: Parallel
+  persistentVolumeClaimRetentionPolicy:
+    whenScaled: {{ .Values.storage.whenScaled }}
+    whenDeleted: {{ .Values.storage.whenDeleted }}
+  selector:
+    matchLabels:
+      {{- include "kvorum.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      # A service named etcd would add variables that look like flags.
+      enableServiceLinks: false
+      securityContext:
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      affinity:
+        podAntiAffinity:
+          {{- $others := dict "matchLabels" (include "kvorum.selector" . | fromYaml) | toJson }}
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+          {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- if eq .Values.antiAffinity "preferred" }}
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+            {{- end }}
+            - weight: 50
+              podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {{ $others }}}
+        {{- with .Values.nodeAffinity }}
+        nodeAffinity:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
+      {{- range $field := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
+      {{- with get $.Values $field }}
+      {{ $field }}:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- end }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: kvorum
+          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - --name=$(POD_NAME)
+            - --data-dir=/var/lib/kvorum/data
+            - --auto-repair
+            - --members-file=/etc/kvorum/cluster/members
+            - --initial-cluster=$(MEMBERS)
+            - --initial-cluster-token={{ include "kvorum.host" . }}
+            - --listen-client-urls={{ $client }}://0.0.0.0:2379
+            - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ $domain }}:2379
+            - --listen-peer-urls={{ $peer }}://0.0.0.0:2380
+            - --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ $domain }}:2380
+            - --listen-metrics-urls=http://0.0.0.0:2381
+            {{- if $clientSecret }}
+            - --cert-file=/etc/kvorum/client/tls.crt
+            - --key-file=/etc/kvorum/client/tls.key
+            {{- if .Values.tls.client.requireCertificate }}
+            - --trusted-ca-file=/etc/kvorum/client/ca.crt
+            - --client-cert-auth
+            {{- end }}
+            {{- end }}
+            {{- if $peerSecret }}
+            - --peer-cert-file=/etc/kvorum/peer/tls.crt
+            - --peer-key-file=/etc/kvorum/peer/tls.key
+            - --peer-trusted-ca-file=/etc/kvorum/peer/ca.crt
+            - --peer-client-cert-auth
+            # The authority may also issue the certificates of clients. They must not pass as members.
+            - --peer-cert-allowed-hostname={{ $name }}-0.{{ $domain }}
+            {{- end }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: MEMBERS
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-members, key: members}
+            # No cache: it would be lost with the pod, and the image has its own.
+            - name: KVORUM_CACHE_DIR
+              value: /dev/null
+            {{- with .Values.javaOptions }}
+            - name: KVORUM_JAVA_OPTS
+              value: {{ quote . }}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: client, containerPort: 2379}
+            - {name: peer, containerPort: 2380}
+            - {name: metrics, containerPort: 2381}
+          # Ready means that the member votes and serves reads. A rolling restart waits for that.
+          readinessProbe:
+            httpGet: {port: metrics, path: /readyz}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 2
+          # A member that waits for others or is being repaired has only its peer port open, and must not be killed.
+          # That port is closed while a member loads its data, at the start and after a repair: allow ten minutes.
+          livenessProbe:
+            tcpSocket: {port: peer}
+            periodSeconds: 60
+            timeoutSeconds: 5
+            failureThreshold: 10
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/kvorum}
+            - {name: tmp, mountPath: /tmp}
+            - {name: members, mountPath: /etc/kvorum/cluster, readOnly: true}
+            {{- if $clientSecret }}
+            - {name: client-tls, mountPath: /etc/kvorum/client, readOnly: true}
+            {{- end }}
+            {{- if $peerSecret }}
+            - {name: peer-tls, mountPath: /etc/kvorum/peer, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: members
+          configMap: {name: {{ $name }}-members}
+        {{- with $clientSecret }}
+        - name: client-tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+        {{- with $peerSecret }}
+        - name: peer-tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}
