@@ -50,7 +50,9 @@ final class ChartLife {
         var release = new Release(plane, "kvorum", "monitoring.dashboard=true", List.of());
         plane.growTo(2);
         release.apply("storage.whenDeleted=Delete");
-        await("two founders wait, and are not killed; the third has no node", () -> assertThat(kubelet.passing("livenessProbe")).hasSize(2));
+        await(
+                "two founders wait, and are not killed; the third has no node",
+                () -> assertThat(kubelet.passing("livenessProbe")).hasSize(2));
         assertThat(kubelet.passing("readinessProbe")).isEmpty();
         plane.growTo(5);
         awaitHealthy("three founders", release, 3);
@@ -64,7 +66,9 @@ final class ChartLife {
 
         // The pods end first, because this kubelet needs the config map as long as they run.
         api.delete(ApiClient.group("apps") + "/statefulsets/kvorum");
-        await("the volumes are deleted with the cluster", () -> assertThat(api.get(CLAIMS).list("items")).isEmpty());
+        await(
+                "the volumes are deleted with the cluster",
+                () -> assertThat(api.get(CLAIMS).list("items")).isEmpty());
         assertThat(release.helm("uninstall", "kvorum").status()).isZero();
     }
 
@@ -74,7 +78,13 @@ final class ChartLife {
                 plane,
                 "kvorum-tls",
                 "tls.client.issuerRef.name=test,tls.peer.issuerRef.name=test",
-                List.of("--cacert", authority.file().toString(), "--cert", client.certificateFile().toString(), "--key", client.keyFile().toString()));
+                List.of(
+                        "--cacert",
+                        authority.file().toString(),
+                        "--cert",
+                        client.certificateFile().toString(),
+                        "--key",
+                        client.keyFile().toString()));
         defineCertificates();
         release.apply("replicas=1");
         issueCertificates();
@@ -83,7 +93,8 @@ final class ChartLife {
         scale(release, 5);
         scale(release, 3);
         assertThat(release.tryToApply("replicas=1").output()).contains("set replicas to at least 2");
-        assertThat(release.tryToApply("clusterDomain=other").output()).contains("the URLs of the members cannot change");
+        assertThat(release.tryToApply("clusterDomain=other").output())
+                .contains("the URLs of the members cannot change");
         restart(release);
         evict(release);
         deleteVolume(release);
@@ -114,7 +125,8 @@ final class ChartLife {
     private void evict(Release release) throws IOException, InterruptedException {
         var voters = release.voters();
         var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
-        await("the budget allows one eviction", () -> assertThat(evict("kvorum-tls-0")).isEqualTo(201));
+        await("the budget allows one eviction", () -> assertThat(evict("kvorum-tls-0"))
+                .isEqualTo(201));
         assertThat(evict("kvorum-tls-1")).as("a second eviction").isEqualTo(429);
         awaitNew(release, pod);
         awaitHealthy("a new address", release, 3);
@@ -150,12 +162,17 @@ final class ChartLife {
 
     /** Does the work of cert-manager. */
     private void issueCertificates() throws IOException, InterruptedException {
-        for (var request : api.get(ApiClient.group("cert-manager.io") + "/certificates").list("items")) {
+        for (var request :
+                api.get(ApiClient.group("cert-manager.io") + "/certificates").list("items")) {
             var names = request.list("spec.dnsNames").stream().map(Json::text).toArray(String[]::new);
             var issued = authority.issue(request.text("spec.commonName"), names);
             api.create(ApiClient.CORE + "/secrets", """
                     {'metadata': {'name': '%s'}, 'data': {'tls.crt': '%s', 'tls.key': '%s', 'ca.crt': '%s'}}
-                    """.formatted(request.text("spec.secretName"), encode(issued.certificateFile()), encode(issued.keyFile()), encode(authority.file())));
+                    """.formatted(
+                            request.text("spec.secretName"),
+                            encode(issued.certificateFile()),
+                            encode(issued.keyFile()),
+                            encode(authority.file())));
         }
     }
 

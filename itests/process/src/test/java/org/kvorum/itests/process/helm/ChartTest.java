@@ -53,7 +53,8 @@ final class ChartTest {
 
     @Test
     void theImageHasTheVersionOfTheBuild() throws Exception {
-        var version = Pattern.compile("(?m)^  <version>(.*)</version>$").matcher(Files.readString(Programs.ROOT.resolve("pom.xml")));
+        var version = Pattern.compile("(?m)^  <version>(.*)</version>$")
+                .matcher(Files.readString(Programs.ROOT.resolve("pom.xml")));
         assertThat(version.find()).isTrue();
         assertThat(render("replicas=3")).contains("image: \"kvorum:" + version.group(1) + "\"");
     }
@@ -91,8 +92,10 @@ final class ChartTest {
                 succeeds(String.join(" ", ISOLATION) + " ip link add name a type bridge && command -v curl"),
                 "needs Linux with user namespaces, and the programs ip and curl");
         var command = new ArrayList<>(ISOLATION);
-        command.addAll(List.of("env", "HOME=" + folder, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ChartLife.class.getName(), folder.toString()));
+        command.addAll(List.of(
+                "env", "HOME=" + folder, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
+        command.addAll(
+                List.of("-cp", System.getProperty("java.class.path"), ChartLife.class.getName(), folder.toString()));
         var life = Programs.start(folder.resolve("steps.txt"), command);
         try {
             int status = life.waitFor();

@@ -53,7 +53,8 @@ final class ControlPlane {
                 ip address add %2$s/24 dev %1$s
                 ip link set dev %1$s up
                 """.formatted(BRIDGE, GATEWAY));
-        Files.writeString(kubeconfig(), """
+        Files.writeString(
+                kubeconfig(), """
                 apiVersion: v1
                 kind: Config
                 current-context: test

@@ -91,7 +91,9 @@ final class Kubelet {
     }
 
     private void watch(Json pod, Running known) throws IOException, InterruptedException {
-        assertThat(known.process.isAlive()).as("the container of %s runs", known.name).isTrue();
+        assertThat(known.process.isAlive())
+                .as("the container of %s runs", known.name)
+                .isTrue();
         if (known.refreshed.plus(REFRESH).isBefore(Instant.now())) {
             known.volumes.refresh();
             known.refreshed = Instant.now();

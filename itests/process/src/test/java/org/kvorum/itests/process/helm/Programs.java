@@ -28,7 +28,9 @@ final class Programs {
     /** Runs a program that must succeed, and returns its output. */
     static String run(String... command) throws IOException, InterruptedException {
         var result = call(List.of(command));
-        assertThat(result.status()).as("%s: %s", List.of(command), result.output()).isZero();
+        assertThat(result.status())
+                .as("%s: %s", List.of(command), result.output())
+                .isZero();
         return result.output();
     }
 

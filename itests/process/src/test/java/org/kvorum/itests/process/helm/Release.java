@@ -46,7 +46,14 @@ final class Release {
     }
 
     Programs.Result tryToApply(String more) throws IOException, InterruptedException {
-        return helm("upgrade", "--install", "--reuse-values", name, Programs.CHART, "--set", String.join(",", VALUES, values, more));
+        return helm(
+                "upgrade",
+                "--install",
+                "--reuse-values",
+                name,
+                Programs.CHART,
+                "--set",
+                String.join(",", VALUES, values, more));
     }
 
     Programs.Result helm(String... arguments) throws IOException, InterruptedException {
@@ -58,7 +65,8 @@ final class Release {
     /** Returns the unique id of each pod, by its name. */
     Map<String, String> pods() throws IOException, InterruptedException {
         var pods = new TreeMap<String, String>();
-        for (var pod : api.get(ApiClient.CORE + "/pods?labelSelector=app.kubernetes.io/instance=" + name).list("items")) {
+        for (var pod : api.get(ApiClient.CORE + "/pods?labelSelector=app.kubernetes.io/instance=" + name)
+                .list("items")) {
             pods.put(pod.text("metadata.name"), pod.text("metadata.uid"));
         }
         return pods;
@@ -85,12 +93,14 @@ final class Release {
         var set = api.get(ApiClient.group("apps") + "/statefulsets/" + name);
         assertThat(set.text("status.observedGeneration")).isEqualTo(set.text("metadata.generation"));
         assertThat(List.of("replicas", "updatedReplicas", "readyReplicas"))
-                .allSatisfy(count -> assertThat(set.text("status." + count)).as(count).isEqualTo("" + replicas));
+                .allSatisfy(count ->
+                        assertThat(set.text("status." + count)).as(count).isEqualTo("" + replicas));
         var addresses = addresses();
         assertThat(addresses).as("the addresses of the service").hasSize(replicas);
         for (var address : addresses) {
             assertThat(voters(address).keySet()).isEqualTo(pods().keySet());
-            var pairs = call(address, "kv/range", "{\"key\": \"AA==\", \"range_end\": \"AA==\"}").list("kvs");
+            var pairs = call(address, "kv/range", "{\"key\": \"AA==\", \"range_end\": \"AA==\"}")
+                    .list("kvs");
             assertThat(pairs).map(pair -> pair.text("value")).containsExactlyInAnyOrderElementsOf(written);
         }
     }

@@ -39,7 +39,9 @@ final class Sandbox {
         assertThat(pod.list("spec.initContainers")).isEmpty();
         assertThat(pod.list("spec.containers")).hasSize(1);
         container = pod.list("spec.containers").get(0);
-        assertThat(container.has("command") || container.has("lifecycle")).as("a script").isFalse();
+        assertThat(container.has("command") || container.has("lifecycle"))
+                .as("a script")
+                .isFalse();
     }
 
     /** Starts the container, once. Its first process is the only child of the returned one. */
@@ -84,14 +86,20 @@ final class Sandbox {
             add("--ro-bind-try", path, path);
         }
         add("--proc", "/proc", "--dev", "/dev", "--ro-bind", Programs.DISTRIBUTION.toString(), "/opt/kvorum");
-        add("--ro-bind", Programs.ROOT.resolve("distro/image/root/usr/local/bin").toString(), "/usr/local/bin");
+        add(
+                "--ro-bind",
+                Programs.ROOT.resolve("distro/image/root/usr/local/bin").toString(),
+                "/usr/local/bin");
         add("--clearenv", "--setenv", "PATH", "/usr/local/bin:/usr/bin:/bin", "--setenv", "KVORUM_JAVA_HOME", java);
     }
 
     private void addResolver() throws IOException {
         var domain = ApiClient.NAMESPACE + ".svc.cluster.local";
         var host = pod.text("spec.hostname");
-        addFile("hosts", "127.0.0.1 localhost\n%s %s.%s.%s %s\n".formatted(address, host, pod.text("spec.subdomain"), domain, host));
+        addFile(
+                "hosts",
+                "127.0.0.1 localhost\n%s %s.%s.%s %s\n"
+                        .formatted(address, host, pod.text("spec.subdomain"), domain, host));
         addFile("nsswitch.conf", "hosts: files dns\n");
         addFile("resolv.conf", """
                 nameserver %s
@@ -138,7 +146,9 @@ final class Sandbox {
         int seconds = Integer.parseInt(probe.text("timeoutSeconds"));
         if (probe.has("httpGet")) {
             var url = "http://" + address + ":" + port(probe.text("httpGet.port")) + probe.text("httpGet.path");
-            return Programs.call(List.of("curl", "-sf", "--noproxy", "*", "-m", "" + seconds, url)).status() == 0;
+            return Programs.call(List.of("curl", "-sf", "--noproxy", "*", "-m", "" + seconds, url))
+                            .status()
+                    == 0;
         }
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port(probe.text("tcpSocket.port"))), seconds * 1000);

@@ -39,9 +39,13 @@ final class Volumes {
         }
         var root = create(folder.resolve(name), "rwxrwxrwx");
         if (volume.has("configMap")) {
-            project(name, api.get(ApiClient.CORE + "/configmaps/" + volume.text("configMap.name")).map("data"));
+            project(
+                    name,
+                    api.get(ApiClient.CORE + "/configmaps/" + volume.text("configMap.name"))
+                            .map("data"));
         } else if (volume.has("secret")) {
-            var files = api.get(ApiClient.CORE + "/secrets/" + volume.text("secret.secretName")).map("data");
+            var files = api.get(ApiClient.CORE + "/secrets/" + volume.text("secret.secretName"))
+                    .map("data");
             files.replaceAll((file, text) -> new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8));
             project(name, files);
         } else {
