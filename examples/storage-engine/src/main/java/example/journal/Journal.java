@@ -9,10 +9,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
@@ -153,9 +154,29 @@ final class Journal implements AutoCloseable {
         return position;
     }
 
-    private static StorageException damaged(Path path, long position) {
-        return new StorageException(path + " is damaged at byte " + position
-                + ": restore the member from a snapshot, or remove it from the cluster and add it anew");
+    /**
+     * Verifies batches of the file, from the one at the position until so many bytes are read. Returns where the next
+     * one begins.
+     */
+    long verify(long from, long bytesMax) throws IOException {
+        long position = from;
+        try (var in = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
+            in.skipNBytes(from);
+            while (position < length && position - from < bytesMax) {
+                var header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER), HEADER));
+                int size = header.getInt();
+                if (header.getInt() != checksum(header.array(), 0, 4)
+                        || header.getInt() != checksum(Arrays.copyOf(in.readNBytes(size), size), 0, size)) {
+                    throw damaged(path, position);
+                }
+                position += HEADER + size;
+            }
+        }
+        return position;
+    }
+
+    private static DamagedStoreException damaged(Path path, long position) {
+        return new DamagedStoreException(path + " is damaged at byte " + position);
     }
 
     private static void encode(WriteBatch.Write write, ByteBuffer buffer) {

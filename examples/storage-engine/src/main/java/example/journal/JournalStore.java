@@ -8,10 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
 
 /** The open store: a state in memory, and the journal it can be made from again. */
 final class JournalStore implements Store {
@@ -29,6 +32,8 @@ final class JournalStore implements Store {
 
     /** At most one at a time, else {@code null}. */
     private Rewriting rewriting;
+
+    private long rewritings;
 
     /** Half a batch may lie at the journal's end: what came behind it would be lost. */
     private boolean broken;
@@ -84,6 +89,25 @@ final class JournalStore implements Store {
         return state;
     }
 
+    /**
+     * Views read from memory, so this reads the file. All buckets are in it, and one of them stands for all. A position
+     * is the number of the rewriting and an offset; a new file is verified from its start.
+     */
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        if (!bucket.equals(Bucket.KEY)) {
+            return new Scrubbed(0, Bytes.EMPTY);
+        }
+        long start = from.isEmpty() || from.longAt(0) != rewritings ? 0 : from.longAt(Long.BYTES);
+        try {
+            long end = journal.verify(start, bytesMax);
+            var next = Bytes.bigEndian(rewritings).concat(Bytes.bigEndian(end));
+            return new Scrubbed(end - start, end < journal.length() ? next : Bytes.EMPTY);
+        } catch (IOException e) {
+            throw failure("read", directory, e);
+        }
+    }
+
     @Override
     public long diskBytes() {
         return journal.length() + (rewriting == null ? 0 : rewriting.target().length());
@@ -130,6 +154,7 @@ final class JournalStore implements Store {
         next.close();
         journal.close();
         rewriting = null;
+        rewritings++;
         // the one or the other, whatever happens: a name changes at once
         Files.move(next.path(), journal.path(), StandardCopyOption.ATOMIC_MOVE);
         forceNames();

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
@@ -60,9 +60,7 @@ final class JournalEngineTest extends StorageEngineContract {
             damaged[at] ^= 1;
             Files.write(file(), damaged);
             assertThatThrownBy(this::open)
-                    .isInstanceOf(StorageException.class)
-                    .hasMessageContaining(file().toString())
-                    .hasMessageContaining("restore the member");
+                    .isInstanceOf(DamagedStoreException.class).hasMessageContaining(file().toString());
         }
     }
 

@@ -298,6 +298,7 @@ final class SimTransport implements Transport {
             file.write(content.asByteBuffer(), 0);
             file.sync();
         }
+        handler.checkDatabase(making);
         disk.rename(making, directory.resolve(String.format(Locale.ROOT, "%016x.snap.db", index)));
         disk.syncDirectory(directory);
     }

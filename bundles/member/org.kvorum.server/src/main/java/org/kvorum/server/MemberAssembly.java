@@ -127,7 +127,7 @@ final class MemberAssembly {
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
-                new RaftPeerHandler(raft.consensus, data.membership(), lifecycle::fail, runtime.failPoints()),
+                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received(), lifecycle::fail, runtime.failPoints()),
                 new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion)));
     }
 
@@ -269,6 +269,7 @@ final class MemberAssembly {
         runtime.lifecycle().participate();
         raft.consensus.start();
         startWatchdog();
+        storage.startScrub();
         return cluster.start();
     }
 

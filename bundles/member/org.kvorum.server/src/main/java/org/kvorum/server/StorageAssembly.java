@@ -2,7 +2,9 @@
 package org.kvorum.server;
 
 import java.io.IOException;
+import java.util.List;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.member.Setting;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
@@ -15,6 +17,7 @@ import org.kvorum.server.state.Defragmentation;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineSwitch;
 import org.kvorum.server.state.Persistence;
+import org.kvorum.server.state.Scrubber;
 import org.kvorum.server.state.SnapshotInstaller;
 import org.kvorum.server.state.SnapshotSender;
 import org.kvorum.server.state.Snapshots;
@@ -34,6 +37,9 @@ final class StorageAssembly {
     final DatabaseImages databaseImages;
     final SnapshotSender snapshotSender;
     final Persistence persistence;
+
+    private final Scrubber scrubber;
+    private final List<Scrubber.Part> scrubbed;
 
     StorageAssembly(MemberRuntime runtime, Parts parts, MemberData data, StateMachine state, RaftAssembly raft) {
         var options = runtime.options();
@@ -73,6 +79,19 @@ final class StorageAssembly {
                 snapshots,
                 engineSwitch,
                 new StorageVersion(state.membership(), data.versionInLog(), snapshots::takeNow));
+        scrubber = new Scrubber(
+                loops.blocking(),
+                runtime.environment(),
+                runtime.metrics(),
+                options.get(Setting.SCRUB_INTERVAL),
+                runtime.watchdog()::damaged);
+        scrubbed = List.of(
+                new Scrubber.Part("log", data.wal()::scrub),
+                new Scrubber.Part("store", harmless -> backend.durable() ? backend.scrub() : data.files().image().scrub()));
+    }
+
+    void startScrub() {
+        scrubber.start(scrubbed);
     }
 
     private record SnapshotContext(

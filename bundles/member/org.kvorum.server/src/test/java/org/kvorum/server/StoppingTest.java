@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -29,8 +30,10 @@ import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.wal.Wal;
+import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalRecovery;
@@ -372,6 +375,11 @@ final class StoppingTest {
 
     /** A log that fails when it is closed. */
     private record UnclosableWal(Wal wal) implements Wal {
+        @Override
+        public ScrubPass scrub(Consumer<WalException> obsolete) throws IOException {
+            return wal.scrub(obsolete);
+        }
+
         @Override
         public void append(List<Entry> entries, @Nullable HardState hardState) throws IOException {
             wal.append(entries, hardState);

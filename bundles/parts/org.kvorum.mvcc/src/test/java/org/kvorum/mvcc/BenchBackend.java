@@ -12,6 +12,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
@@ -166,6 +167,11 @@ final class BenchBackend implements Backend {
     @Override
     public long diskBytes() {
         return backend.diskBytes();
+    }
+
+    @Override
+    public ScrubPass scrub() {
+        return backend.scrub();
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -29,7 +30,7 @@ import org.kvorum.bytes.Bytes;
  * without a lock.
  *
  * <p>{@code engineLock} is held while the engine writes, and while a store is replaced; only tasks of the commit loop,
- * migrations and {@link #close()} take it.
+ * migrations, the steps of a scrub and {@link #close()} take it.
  */
 public final class BufferedBackend implements Backend {
     /** How long a defragmentation waits for the readers of an older state. */
@@ -229,6 +230,16 @@ public final class BufferedBackend implements Backend {
     }
 
     @Override
+    public ScrubPass scrub() {
+        return new StoreScrub(engineLock, this::usableStore, diskBytes());
+    }
+
+    private Store usableStore() {
+        buffers.checkUsable();
+        return store.store();
+    }
+
+    @Override
     public Successor prepare(Store next) {
         return PreparedStore.of(new OpenStore(new ReportingStore(next, this::damaged), commitLoop));
     }
@@ -298,8 +309,7 @@ public final class BufferedBackend implements Backend {
     private final class MigrationHost implements StoreMigration.Host {
         @Override
         public Store store() {
-            buffers.checkUsable();
-            return store.store();
+            return usableStore();
         }
 
         @Override

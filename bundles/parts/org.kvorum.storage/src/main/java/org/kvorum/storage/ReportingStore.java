@@ -9,6 +9,7 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -49,6 +50,15 @@ final class ReportingStore implements Store {
     public boolean reclaim() {
         try {
             return store.reclaim();
+        } catch (DamagedStoreException e) {
+            throw report.apply(e);
+        }
+    }
+
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        try {
+            return store.scrub(bucket, from, bytesMax);
         } catch (DamagedStoreException e) {
             throw report.apply(e);
         }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
@@ -20,6 +22,11 @@ final class GuardedHandler implements PeerHandler {
     @Override
     public boolean process(Message message) {
         return guarded(() -> member.process(message));
+    }
+
+    @Override
+    public void checkDatabase(Path file) throws IOException {
+        member.checkDatabase(file);
     }
 
     @Override

@@ -4,11 +4,13 @@ package org.kvorum.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalOptions;
@@ -38,7 +40,7 @@ final class FileWal implements Wal {
     private final FailPoints failPoints;
     private Segment tail;
     private SyncWindow unsynced = new SyncWindow();
-    private SegmentName tailName;
+    private volatile Newest newest;
     private HardState hardState;
     private long lastIndex;
     private boolean failed;
@@ -46,6 +48,9 @@ final class FileWal implements Wal {
 
     /** The end of an existing log, from which appending continues. */
     record End(SegmentName segment, int crc, HardState hardState, long lastIndex) {}
+
+    /** The last segment that has its final name. */
+    record Newest(SegmentName name, Segment segment) {}
 
     FileWal(
             Disk disk,
@@ -66,7 +71,7 @@ final class FileWal implements Wal {
         this.encoder = new FrameEncoder(end.crc());
         this.metadata = metadata;
         this.tail = tail;
-        this.tailName = end.segment();
+        this.newest = new Newest(end.segment(), tail);
         this.hardState = end.hardState();
         this.lastIndex = end.lastIndex();
     }
@@ -195,7 +200,7 @@ final class FileWal implements Wal {
         tail.trim();
         tail.sync();
         unsynced = new SyncWindow();
-        var name = tailName.next(lastIndex + 1);
+        var name = newest.name().next(lastIndex + 1);
         var temporary = options.walDirectory().resolve(TEMPORARY);
         disk.delete(temporary);
         locks.add(name, temporary);
@@ -215,7 +220,7 @@ final class FileWal implements Wal {
             disk.syncDirectory(options.walDirectory());
         }
         next.renamed(path(name));
-        tailName = name;
+        newest = new Newest(name, next);
     }
 
     private Path path(SegmentName name) {
@@ -225,6 +230,11 @@ final class FileWal implements Wal {
     @Override
     public boolean reclaim() throws IOException {
         return deleted.shrink();
+    }
+
+    @Override
+    public ScrubPass scrub(Consumer<WalException> obsolete) throws IOException {
+        return new LogScrub(disk, options, metadata, locks, newest, obsolete);
     }
 
     @Override

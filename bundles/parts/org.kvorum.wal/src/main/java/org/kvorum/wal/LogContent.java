@@ -50,26 +50,40 @@ final class LogContent {
 
     void readAll(boolean keepEntries) throws IOException {
         while (reader.next()) {
-            try {
-                switch (reader.type()) {
-                    case METADATA -> metadata(reader.data());
-                    case ENTRY -> {
-                        if (keepEntries) {
-                            entry(RaftCodec.decodeEntry(reader.data()));
-                        }
-                    }
-                    case HARD_STATE -> hardState(reader.data());
-                    case SNAPSHOT -> snapshot(SnapshotRecord.decode(reader.data()));
-                    default -> {}
-                }
-            } catch (WireFormatException e) {
-                var failure = reader.damaged(e.getMessage() + " in a record of type " + reader.type());
-                failure.initCause(e);
-                throw failure;
+            if (keepEntries || reader.type() != RecordType.ENTRY) {
+                read(true);
             }
         }
         if (metadata == null) {
             throw reader.damaged("it has no metadata");
+        }
+    }
+
+    /** Checks the current record of a log with this metadata, without the entries before it. */
+    void check(Bytes known) throws IOException {
+        metadata = known;
+        read(false);
+    }
+
+    private void read(boolean keepEntry) throws IOException {
+        try {
+            switch (reader.type()) {
+                case METADATA -> metadata(reader.data());
+                case ENTRY -> {
+                    var entry = RaftCodec.decodeEntry(reader.data());
+                    checkTerm(entry.term());
+                    if (keepEntry) {
+                        entry(entry);
+                    }
+                }
+                case HARD_STATE -> hardState(reader.data());
+                case SNAPSHOT -> snapshot(SnapshotRecord.decode(reader.data()));
+                default -> {}
+            }
+        } catch (WireFormatException e) {
+            var failure = reader.damaged(e.getMessage() + " in a record of type " + reader.type());
+            failure.initCause(e);
+            throw failure;
         }
     }
 
@@ -81,7 +95,6 @@ final class LogContent {
     }
 
     private void entry(Entry entry) throws IOException {
-        checkTerm(entry.term());
         if (entry.index() <= start) {
             // It replaces all later entries that were written before it.
             entries.clear();

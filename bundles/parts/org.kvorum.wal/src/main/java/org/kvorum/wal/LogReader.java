@@ -32,6 +32,7 @@ final class LogReader implements Closeable {
     private static final VarHandle LITTLE_ENDIAN =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int WINDOW_BYTES = 1 << 20;
+    private static final int RESUMED_WINDOW_BYTES = 32 << 10;
     private static final byte[] ZEROS = new byte[4096];
 
     /**
@@ -69,6 +70,25 @@ final class LogReader implements Closeable {
         this.segments = segments;
     }
 
+    /**
+     * Opens the first segment at the end of a record that an earlier reader has reached.
+     *
+     * @param position 0 to begin after the first record
+     * @param chain the {@link #crc} at the position; ignored at 0
+     * @param end the rest of the file from here on is not read
+     */
+    void resume(long position, int chain, long end) throws IOException {
+        window = new byte[RESUMED_WINDOW_BYTES];
+        openNextSegment(end);
+        if (position > 0) {
+            if (fileBytes < position) {
+                throw damaged("the file was truncated while it was read");
+            }
+            offset = position;
+            crc.restart(chain);
+        }
+    }
+
     /** Moves to the next record after the first one of its segment; returns {@code false} at the end. */
     boolean next() throws IOException {
         while (true) {
@@ -78,7 +98,7 @@ final class LogReader implements Closeable {
             if (isLast()) {
                 return false;
             }
-            openNextSegment();
+            openNextSegment(Long.MAX_VALUE);
         }
     }
 
@@ -201,12 +221,12 @@ final class LogReader implements Closeable {
         return segment == segments.size() - 1;
     }
 
-    private void openNextSegment() throws IOException {
+    private void openNextSegment(long end) throws IOException {
         close();
         segment++;
         var next = disk.openForReading(path());
         file = next;
-        fileBytes = next.size();
+        fileBytes = Math.min(end, next.size());
         offset = 0;
         windowStart = 0;
         windowLength = 0;

@@ -27,7 +27,7 @@ final class Segment implements Closeable {
     private final ByteBuffer zeros;
     private final WalSeries series;
     private Path path;
-    private long position;
+    private volatile long position;
     private FileWal.@Nullable Step beforeCut;
     /** The end of the allocated blocks. */
     private long reserved;
@@ -132,6 +132,11 @@ final class Segment implements Closeable {
     /** Removes the unused rest of the segment. */
     void trim() throws IOException {
         file.truncate(position);
+    }
+
+    /** Returns the end of the written frames. Thread-safe. */
+    long position() {
+        return position;
     }
 
     boolean isFull() {

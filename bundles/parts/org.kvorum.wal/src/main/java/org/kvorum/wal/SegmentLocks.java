@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.wal.WalException;
@@ -17,6 +18,7 @@ final class SegmentLocks {
     private final Disk disk;
     private final Path directory;
     private final Deque<Lock> locks = new ArrayDeque<>();
+    private volatile List<SegmentName> names = List.of();
 
     SegmentLocks(Disk disk, Path directory) {
         this.disk = disk;
@@ -29,12 +31,22 @@ final class SegmentLocks {
     void add(SegmentName name, Path file) throws IOException {
         try {
             locks.addLast(new Lock(name, disk.lock(file)));
+            publish();
         } catch (DiskLockedException e) {
             var failure = new WalException("log file " + file
                     + " is locked by another process: only one member may use " + directory + ", stop the other one");
             failure.initCause(e);
             throw failure;
         }
+    }
+
+    /** Returns the locked segments, which include all that a start reads. Thread-safe. */
+    List<SegmentName> names() {
+        return names;
+    }
+
+    private void publish() {
+        names = locks.stream().map(Lock::name).toList();
     }
 
     SegmentName oldest() {
@@ -54,6 +66,7 @@ final class SegmentLocks {
         for (int i = 0; i < keepFrom; i++) {
             unlock(locks.removeFirst());
         }
+        publish();
     }
 
     void releaseAll() throws IOException {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.cluster;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
@@ -13,6 +15,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.Message;
 import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.state.ReceivedDatabases;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param failure called with the reason if the member must stop
  */
 public record RaftPeerHandler(
-        ConsensusLoop consensus, Membership membership, Consumer<Throwable> failure, FailPoints failPoints)
+        ConsensusLoop consensus, Membership membership, ReceivedDatabases received, Consumer<Throwable> failure, FailPoints failPoints)
         implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPeerHandler.class);
 
@@ -64,6 +67,11 @@ public record RaftPeerHandler(
                 .addKeyValue("reason", reason)
                 .log("dropped a forwarded proposal that members could not apply");
         return false;
+    }
+
+    @Override
+    public void checkDatabase(Path file) throws IOException {
+        received.check(file);
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.kvorum.api.transport.PeerListener;
  * @param apply applies committed entries
  * @param commit writes to the storage engine
  * @param watch distributes events
- * @param background runs what may block or take long: compactions, hashes, images
+ * @param background runs what may block or take long: compactions, hashes, images, the scrub
  * @param reads run large reads
  */
 public record Loops(

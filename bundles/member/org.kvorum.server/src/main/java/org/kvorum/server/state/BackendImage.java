@@ -5,13 +5,17 @@ import static org.kvorum.bytes.WireReader.BYTES;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -107,7 +111,7 @@ public record BackendImage(Disk disk, Path directory) {
     }
 
     private static boolean isImage(String name) {
-        return name.endsWith(SUFFIX) && !name.startsWith("tmp");
+        return name.matches("[0-9a-f]{16}\\" + SUFFIX);
     }
 
     private Path path(long index) {
@@ -124,30 +128,87 @@ public record BackendImage(Disk disk, Path directory) {
 
     private boolean readBlocks(long index, BatchSink sink) throws IOException {
         try (var file = disk.openForReading(path(index))) {
-            int expected = firstChecksum(index);
-            long position = 0;
-            while (true) {
-                var header = read(file, position, BLOCK_HEADER_BYTES);
-                if (header == null) {
-                    return false;
-                }
-                int length = header.getInt();
-                int crc = header.getInt();
-                position += BLOCK_HEADER_BYTES;
-                var block = length < 0 ? null : read(file, position, length);
-                var body = block == null ? Bytes.EMPTY : Bytes.copyOf(block);
-                expected = nextChecksum(expected, body);
-                if (body.length() != length || expected != crc) {
-                    return false;
-                }
-                if (length == 0) {
+            var blocks = new BlockReader(index);
+            for (var block = blocks.next(file); block != null; block = blocks.next(file)) {
+                if (block.isEmpty()) {
                     return true;
                 }
-                sink.accept(decode(body));
-                position += length;
+                sink.accept(decode(block));
             }
+            return false;
         } catch (WireFormatException e) {
             return false;
+        }
+    }
+
+    /** Begins a pass over the newest image. Use it on the loop that saves and deletes images. */
+    public ScrubPass scrub() throws IOException {
+        var images = disk.list(directory).stream().filter(BackendImage::isImage).toList();
+        return new ImageScrub(images.isEmpty() ? -1 : HexFormat.fromHexDigitsToLong(images.get(images.size() - 1), 0, 16));
+    }
+
+    private final class ImageScrub implements ScrubPass {
+        private final long index;
+        private final BlockReader blocks;
+        private long sizeBytes;
+        private boolean done;
+
+        /** @param index negative if there is no image */
+        ImageScrub(long index) {
+            this.index = index;
+            this.blocks = new BlockReader(index);
+            this.done = index < 0;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return sizeBytes;
+        }
+
+        @Override
+        public boolean isDone() {
+            return done;
+        }
+
+        @Override
+        public long step(long bytesMax) throws IOException {
+            try (var file = disk.openForReading(path(index))) {
+                sizeBytes = file.size();
+                var block = blocks.next(file);
+                // Read all again, because the image may have been saved anew since the last step.
+                if (block == null && !readBlocks(index, batch -> {})) {
+                    throw new DamagedStoreException("a checksum of the image " + path(index) + " does not match");
+                }
+                done = block == null || block.isEmpty();
+                return block == null ? sizeBytes : block.length();
+            } catch (NoSuchFileException replaced) {
+                done = true;
+                return 0;
+            }
+        }
+    }
+
+    private static final class BlockReader {
+        private long position;
+        private int crc;
+
+        BlockReader(long index) {
+            this.crc = firstChecksum(index);
+        }
+
+        /** Returns the next block, which is empty at the end; {@code null} if it is damaged. */
+        @Nullable
+        Bytes next(DiskFile file) throws IOException {
+            var header = read(file, position, BLOCK_HEADER_BYTES);
+            int length = header == null ? -1 : header.getInt();
+            var block = length < 0 ? null : read(file, position + BLOCK_HEADER_BYTES, length);
+            if (header == null || block == null) {
+                return null;
+            }
+            var body = Bytes.wrap(block.array());
+            position += BLOCK_HEADER_BYTES + (long) length;
+            crc = nextChecksum(crc, body);
+            return crc == header.getInt() ? body : null;
         }
     }
 

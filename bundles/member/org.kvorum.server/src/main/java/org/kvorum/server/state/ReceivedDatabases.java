@@ -33,6 +33,11 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     /** Other buckets, such as the counters of a backend, describe the sender's file. */
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
 
+    /** Checks a file that has just arrived. After the log has its snapshot record, it cannot be refused any more. */
+    public void check(Path file) throws IOException {
+        format.check(disk, file);
+    }
+
     boolean exists(long index) throws IOException {
         return disk.exists(path(index));
     }

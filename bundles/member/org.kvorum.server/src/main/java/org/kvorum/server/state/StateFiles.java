@@ -3,9 +3,7 @@ package org.kvorum.server.state;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
@@ -126,7 +124,7 @@ public final class StateFiles {
      */
     public Found open(WalFactory wals, WalOptions log, WalSnapshot newest) throws IOException {
         if (!engine().durable()) {
-            return fill(snapshotsNewestFirst(disk, wals, log));
+            return fill(wals, log, newest);
         }
         var opened = stores.openNewest();
         boolean used = false;
@@ -150,8 +148,12 @@ public final class StateFiles {
     }
 
     /** Fills a store from the newest complete image; it stays empty if there is none. */
-    private Found fill(List<WalSnapshot> newestFirst) throws IOException {
-        for (var snapshot : newestFirst) {
+    private Found fill(WalFactory wals, WalOptions log, WalSnapshot newest) throws IOException {
+        // Older segments are read only if the newest image is not usable.
+        for (var next = Optional.of(newest);
+                next.isPresent();
+                next = wals.newestSnapshot(disk, log, next.get().index() - 1)) {
+            var snapshot = next.get();
             var empty = stores.openNewest();
             if (image.load(snapshot.index(), empty.store())) {
                 return new Found(empty.store(), empty.name(), snapshot.index());
@@ -160,15 +162,11 @@ public final class StateFiles {
             if (received.exists(snapshot.index())) {
                 return load(snapshot);
             }
+            if (snapshot.index() == 0) {
+                break;
+            }
         }
         var empty = stores.openNewest();
         return new Found(empty.store(), empty.name(), 0);
-    }
-
-    private static List<WalSnapshot> snapshotsNewestFirst(Disk disk, WalFactory wals, WalOptions log)
-            throws IOException {
-        var snapshots = new ArrayList<>(wals.validSnapshots(disk, log));
-        Collections.reverse(snapshots);
-        return snapshots;
     }
 }

@@ -4,6 +4,7 @@ package org.kvorum.env.system;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.kvorum.api.env.DiskFile;
 
 /**
@@ -16,6 +17,7 @@ final class ChannelFile implements DiskFile {
     private final SystemDisk disk;
     private final Object identity;
     private final FileChannel channel;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     ChannelFile(SystemDisk disk, Object identity, FileChannel channel) {
         this.disk = disk;
@@ -81,7 +83,10 @@ final class ChannelFile implements DiskFile {
 
     @Override
     public void close() throws IOException {
-        disk.close(identity, channel);
+        // Only once: the channel may belong to another file object afterwards.
+        if (closed.compareAndSet(false, true)) {
+            disk.close(identity, channel);
+        }
     }
 
     private interface Operation {

@@ -66,7 +66,16 @@ final class SystemDisk implements Disk {
 
     @Override
     public DiskFile openForReading(Path file) throws IOException {
-        return new ChannelFile(this, identity(file), FileChannel.open(file, StandardOpenOption.READ));
+        var identity = identity(file);
+        synchronized (locks) {
+            // Use a handle that could not be closed. Otherwise each reading of a locked file would cost a descriptor.
+            var handles = locks.get(identity);
+            var kept = handles == null || handles.size() == 1 ? null : handles.remove(handles.size() - 1);
+            if (kept != null && kept.isOpen()) {
+                return new ChannelFile(this, identity, kept);
+            }
+        }
+        return new ChannelFile(this, identity, FileChannel.open(file, StandardOpenOption.READ));
     }
 
     @Override
@@ -152,7 +161,7 @@ final class SystemDisk implements Disk {
             var handles = locks.get(identity);
             if (handles == null) {
                 channel.close();
-            } else if (!handles.contains(channel)) {
+            } else {
                 handles.add(channel);
             }
         }

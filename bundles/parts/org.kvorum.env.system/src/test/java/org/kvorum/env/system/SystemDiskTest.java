@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -114,6 +116,21 @@ final class SystemDiskTest {
         assertThat(lockedForAnotherProcess(renamed)).isTrue();
         lock.close();
         assertThat(lockedForAnotherProcess(renamed)).isFalse();
+    }
+
+    @Test
+    void readingALockedFileAgainAndAgainTakesOneDescriptor() throws Exception {
+        var path = folder.resolve("file");
+        var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        var lock = disk.lock(path);
+        long before = system.getOpenFileDescriptorCount();
+        for (int i = 0; i < 500; i++) {
+            try (var file = disk.openForReading(path)) {
+                assertThat(file.size()).isZero();
+            }
+        }
+        assertThat(system.getOpenFileDescriptorCount() - before).isLessThan(100);
+        lock.close();
     }
 
     /** Checks the lock in a second process, because a process does not block itself. */

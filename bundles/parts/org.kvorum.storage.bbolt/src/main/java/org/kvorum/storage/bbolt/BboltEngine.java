@@ -115,7 +115,9 @@ public final class BboltEngine implements StorageEngine {
         disk.createDirectories(directory);
         var output = new PageOutput(false);
         long root = Layout.FIRST_PAGE;
-        output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION, Meta.NO_SEAL));
+        var counted = new PageOutput(true);
+        counted.page(Layout.LEAF, List.of());
+        output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION, counted.seal()));
         output.page(Layout.LEAF, List.of());
         var making = directory.resolve(IN_MAKING);
         // Leave the remains of a crash alone: the start may still be refused, and must not have changed a file then.

@@ -25,6 +25,13 @@ public final class BboltFormat implements SnapshotFormat {
     }
 
     @Override
+    public void check(Disk disk, Path file) throws IOException {
+        try (var source = disk.openForReading(file)) {
+            new TreeReader(PageFile.open(source, file), null).read();
+        }
+    }
+
+    @Override
     public long read(Disk disk, Path file, BatchConsumer consumer) throws IOException {
         try (var source = disk.openForReading(file)) {
             var batches = new Batches(consumer);

@@ -14,18 +14,23 @@ import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An open database. A batch is a transaction of bbolt: new pages are written into free space and synced. Then the older
  * one of the two meta pages is replaced by one that refers to them, and synced too.
  */
 final class BboltStore implements Store {
+    private static final Logger LOG = LoggerFactory.getLogger(BboltStore.class);
+
     /** The operating system caches the file as well, so a part of the allowed memory is enough. */
     private static final int CACHE_DIVISOR = 4;
 
@@ -94,6 +99,12 @@ final class BboltStore implements Store {
         var state = PageFile.open(file, path);
         var reader = new TreeReader(state, null);
         var space = new PageSpace(reader.read(), reader.sums());
+        if (state.meta().seal() == Meta.NO_SEAL) {
+            LOG.atInfo()
+                    .addKeyValue("path", path)
+                    .log("etcd or one of its tools has written the database last, so it has no checksums;"
+                            + " they begin again with its present content");
+        }
         return new BboltStore(file, path, lock, options.fsync(), cache, state.verifiedBy(reader.sums(), cache), space);
     }
 
@@ -116,11 +127,25 @@ final class BboltStore implements Store {
 
     @Override
     public StoreView view() {
+        return new BboltView(acquire(), views);
+    }
+
+    private PageFile acquire() {
         var acquired = views.acquire();
         if (acquired == null) {
             throw new StorageException("the database " + path + " is closed");
         }
-        return new BboltView(acquired, views);
+        return acquired;
+    }
+
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        try (var view = new BboltView(acquire().uncached(), views)) {
+            state.checkMeta();
+            return Scrubbed.byReading(view, bucket, from, bytesMax);
+        } catch (IOException e) {
+            throw failure("read", e);
+        }
     }
 
     @Override

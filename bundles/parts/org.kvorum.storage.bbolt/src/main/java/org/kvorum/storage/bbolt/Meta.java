@@ -70,6 +70,10 @@ record Meta(int pageSize, long root, long freelist, long end, long transaction, 
             throw new Damage(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES, "checksum does not match");
         }
         boolean sealed = page.getLong(SEAL_AT + Long.BYTES) == checksum(page, SEALED_BYTES);
+        if (!sealed && (page.getLong(SEAL_AT) != 0 || page.getLong(SEAL_AT + Long.BYTES) != 0)) {
+            // Otherwise damage here would turn off the check of all other pages.
+            throw new Damage(SEAL_AT, "the checksum of the seal does not match");
+        }
         return new Meta(
                 page.getInt(24),
                 page.getLong(32),

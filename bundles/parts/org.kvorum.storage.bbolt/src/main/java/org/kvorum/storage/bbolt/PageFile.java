@@ -58,6 +58,18 @@ final class PageFile {
         return new PageFile(source, file, next, cache, sums);
     }
 
+    /** Returns the same pages, all of which are read from the file. */
+    PageFile uncached() {
+        return new PageFile(source, file, meta, PageCache.NONE, sums);
+    }
+
+    /** Checks that a start would find this state in the file. No transaction may run meanwhile. */
+    void checkMeta() throws IOException {
+        if (!newest(source, file).equals(meta)) {
+            throw failure("the meta page of transaction " + meta.transaction() + " has changed since it was written");
+        }
+    }
+
     Meta meta() {
         return meta;
     }

@@ -43,6 +43,15 @@ final class DamageTest {
     }
 
     @Test
+    void aDamagedSealDoesNotTurnTheCheckOff() {
+        var sealed = SnapshotFiles.write(model, dice);
+        sealed[new String(sealed, StandardCharsets.ISO_8859_1).indexOf("v".repeat(59)) + 5] ^= 1;
+        sealed[Meta.SEAL_AT] ^= 1;
+
+        assertThatThrownBy(() -> SnapshotFiles.read(sealed)).hasMessageContaining("checksum of all pages");
+    }
+
+    @Test
     void refusesAPointerThatSkipsALevel() {
         var damaged = file.clone();
         var page = ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN);

@@ -38,7 +38,11 @@ final class BytesType extends BasicDataType<Bytes> {
 
     @Override
     public Bytes read(ByteBuffer buffer) {
-        var array = new byte[DataUtils.readVarInt(buffer)];
+        int length = DataUtils.readVarInt(buffer);
+        if (length < 0 || buffer.remaining() < length) {
+            throw MvFile.corrupt("a key or value of " + length + " bytes does not fit into its page");
+        }
+        var array = new byte[length];
         buffer.get(array);
         return Bytes.wrap(array);
     }
@@ -56,7 +60,7 @@ final class BytesType extends BasicDataType<Bytes> {
         super.read(buffer, storage, count);
         int computed = checksum(buffer, start, buffer.position());
         if (buffer.getInt() != computed) {
-            throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "the checksum of a page does not match");
+            throw MvFile.corrupt("the checksum of a page does not match");
         }
     }
 

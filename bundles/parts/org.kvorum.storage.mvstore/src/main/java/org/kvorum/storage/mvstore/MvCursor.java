@@ -19,6 +19,7 @@ final class MvCursor implements org.kvorum.api.storage.Cursor {
     private @Nullable Cursor<Bytes, Bytes> cursor;
     private Bytes key = Bytes.EMPTY;
     private Bytes value = Bytes.EMPTY;
+    private long records;
 
     MvCursor(MvStore store, @Nullable RootReference<Bytes, Bytes> root, Bytes from, Bytes to) {
         this.store = store;
@@ -40,8 +41,12 @@ final class MvCursor implements org.kvorum.api.storage.Cursor {
                 key = cursor.next();
                 if (to.isEmpty() || key.compareTo(to) < 0) {
                     value = cursor.getValue();
+                    records++;
                     return true;
                 }
+            } else if (from.isEmpty() && records != root.getTotalCount()) {
+                // The references between pages have no checksum.
+                throw MvFile.corrupt("a bucket has " + records + " records instead of " + root.getTotalCount());
             }
             close();
             return false;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.mvstore;
 
+import java.io.EOFException;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -76,9 +79,9 @@ public final class MvEngine implements StorageEngine {
                     "cannot open the store " + file + ": another process, or this one, has it open; stop that first",
                     cause);
         }
-        return new StorageException(
-                "cannot open the store " + file + " (" + cause.getMessage()
-                        + "): if it is damaged, restore the member from a snapshot, or remove it from the cluster and add it anew",
-                cause);
+        var finding = "cannot open the store " + file + " (" + cause.getMessage() + ")";
+        return cause.getCause() instanceof IOException failure && !(failure instanceof EOFException)
+                ? new StorageException(finding + ": check that its disk works and has free space", cause)
+                : new DamagedStoreException(finding, cause);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.mvstore;
 
+import org.h2.mvstore.MVStoreException;
+import org.h2.mvstore.DataUtils;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -65,6 +67,25 @@ final class MvFile extends SingleFileStore {
         } finally {
             restore(interrupted);
         }
+    }
+
+    /** Reads the bytes of a page from the file. */
+    ByteBuffer readPage(long position) {
+        var chunk = getChunks().get(DataUtils.getPageChunkId(position));
+        if (chunk == null) {
+            throw corrupt("the chunk of the page at " + Long.toHexString(position) + " is missing");
+        }
+        int offset = DataUtils.getPageOffset(position);
+        long start = chunk.block * BLOCK_BYTES + offset;
+        int length = readFully(chunk, start, Integer.BYTES).getInt();
+        if (length < Integer.BYTES || (long) chunk.len * BLOCK_BYTES - offset < length) {
+            throw corrupt("the page at " + Long.toHexString(position) + " has the length " + length);
+        }
+        return readFully(chunk, start, length);
+    }
+
+    static MVStoreException corrupt(String finding) {
+        return DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "{0}", finding);
     }
 
     /** Returns the id of the chunk that was written last; negative if there is none. */

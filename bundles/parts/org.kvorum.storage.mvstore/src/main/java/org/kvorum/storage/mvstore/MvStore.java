@@ -11,6 +11,7 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.RootReference;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -94,6 +95,16 @@ final class MvStore implements Store {
             if (snapshot == published) {
                 throw new StorageException("the store " + file.getFileName() + " is closed");
             }
+        }
+    }
+
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        var root = published.roots().get(bucket);
+        try {
+            return root == null ? new Scrubbed(0, Bytes.EMPTY) : new PageScrub(file, from, bytesMax).run(root.root);
+        } catch (MVStoreException e) {
+            throw failure("read", e);
         }
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -220,10 +221,7 @@ final class MvEngineTest extends StorageEngineContract {
     }
 
     private void assertRefusedAsDamaged() {
-        assertThatThrownBy(this::open)
-                .isInstanceOf(StorageException.class)
-                .hasMessageContaining(file().toString())
-                .hasMessageContaining("restore the member");
+        assertThatThrownBy(this::open).isInstanceOf(DamagedStoreException.class).hasMessageContaining(file().toString());
     }
 
     /** The files that a kill leaves after one batch and after two. */

@@ -52,6 +52,15 @@ record Tree(Store records, @Nullable Store pieces) {
         return value;
     }
 
+    /** Checks the number of all records that a cursor has found, because the nodes of a tree have no checksum. */
+    void checkCount(Transaction transaction, long found) {
+        long written = records.count(transaction);
+        if (found != written) {
+            throw new DamagedStoreException("the bucket " + records.getName() + " in "
+                    + records.getEnvironment().getLocation() + " has " + found + " records instead of " + written);
+        }
+    }
+
     private static Bytes checksum(Bytes key, Bytes value) {
         var crc = new CRC32C();
         crc.update(key.backingArray(), key.backingOffset(), key.length());

@@ -17,6 +17,7 @@ final class XodusCursor implements Cursor {
     private final Bytes to;
     private final Runnable whenClosed;
     private Bytes key = Bytes.EMPTY;
+    private long records;
     private boolean started;
     private boolean ended;
     private boolean closed;
@@ -42,6 +43,9 @@ final class XodusCursor implements Cursor {
             started = true;
             if (found) {
                 key = Tree.bytes(cursor.getKey());
+                records++;
+            } else if (from == null) {
+                tree.checkCount(transaction, records);
             }
         } catch (RuntimeException e) {
             throw store.failure("read", e);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.xodus;
 
+import java.nio.file.Path;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -17,6 +19,9 @@ public final class XodusEngine implements StorageEngine {
     static final String ENGINE = "xodus";
 
     private static final int FORMAT = 1;
+
+    /** Xodus has no type of exception for a directory that is in use. */
+    private static final String LOCKED = "acquire environment lock";
 
     /**
      * The limit of open files, because connections need file descriptors too. By default, a large store would open 500
@@ -57,11 +62,18 @@ public final class XodusEngine implements StorageEngine {
         try {
             return new XodusStore((EnvironmentImpl) Environments.newInstance(directory.toFile(), config(options)));
         } catch (RuntimeException e) {
-            throw new StorageException(
-                    "cannot open the store in " + directory + " (" + e.getMessage()
-                            + "): stop the process that uses it, or, if it is damaged, restore the member",
-                    e);
+            throw refusal(directory, e);
         }
+    }
+
+    private static StorageException refusal(Path directory, RuntimeException cause) {
+        var finding = "cannot open the store in " + directory + " (" + cause.getMessage() + ")";
+        if (String.valueOf(cause.getMessage()).contains(LOCKED)) {
+            return new StorageException(finding + ": stop the process that uses it", cause);
+        }
+        return XodusStore.isDamage(cause)
+                ? new DamagedStoreException(finding, cause)
+                : new StorageException(finding + ": check that its disk works and has free space", cause);
     }
 
     private static EnvironmentConfig config(StoreOptions options) {

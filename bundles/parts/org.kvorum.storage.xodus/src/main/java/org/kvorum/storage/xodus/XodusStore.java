@@ -1,23 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.xodus;
 
+import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.stream.Collectors;
 import jetbrains.exodus.ExodusException;
+import jetbrains.exodus.OutOfDiskSpaceException;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.StoreConfig;
 import jetbrains.exodus.env.Transaction;
-import jetbrains.exodus.log.DataCorruptionException;
+import jetbrains.exodus.env.TransactionFinishedException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
 
 /** An open Xodus environment, with one store for each bucket. */
 final class XodusStore implements Store {
@@ -85,6 +90,43 @@ final class XodusStore implements Store {
             return new XodusView(this, trees, transaction);
         } catch (RuntimeException e) {
             throw failure("read", e);
+        }
+    }
+
+    /**
+     * Xodus reads only through its cache, so the cache is emptied at the start of a bucket. Whatever is in it later has
+     * been read from the files, or written, since then.
+     */
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        try (var view = view()) {
+            if (from.isEmpty() && trees.containsKey(bucket)) {
+                var log = environment.getLog();
+                for (long file : log.getAllFileAddresses()) {
+                    log.clearFileFromLogCache(file, 0);
+                }
+                checkLastPage();
+            }
+            return Scrubbed.byReading(view, bucket, from, bytesMax);
+        } catch (ExodusException e) {
+            throw failure("read", e);
+        }
+    }
+
+    /** Compares the last page of the log, which always stays in memory, with the file. */
+    private void checkLastPage() {
+        var log = environment.getLog();
+        var tip = log.getTip();
+        int length = (int) (tip.highAddress - tip.pageAddress);
+        var written = log.getHighPage(tip.pageAddress);
+        if (length == 0 || written == null) {
+            // The page is empty, or the background cleaner has just filled it.
+            return;
+        }
+        var stored = new byte[length];
+        if (log.readBytes(stored, tip.pageAddress) < length || !Arrays.equals(stored, 0, length, written, 0, length)) {
+            throw new DamagedStoreException(
+                    "the end of the last file in " + environment.getLocation() + " has changed since it was written");
         }
     }
 
@@ -174,14 +216,27 @@ final class XodusStore implements Store {
         return wasteful;
     }
 
+    /**
+     * Returns whether Xodus has read something invalid. It follows the addresses, types and lengths in its files
+     * without checking them, so that can cause nearly any exception. Not so a failure of the disk, or a closed view.
+     */
+    static boolean isDamage(RuntimeException failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException
+                    || cause instanceof OutOfDiskSpaceException
+                    || cause instanceof InterruptedException
+                    || cause instanceof TransactionFinishedException) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     StorageException failure(String what, RuntimeException cause) {
         if (cause instanceof DamagedStoreException damage) {
             return damage;
         }
-        // Xodus follows the addresses and lengths in its files without checking them.
-        if (cause instanceof DataCorruptionException
-                || cause instanceof IndexOutOfBoundsException
-                || cause instanceof NegativeArraySizeException) {
+        if (environment.isOpen() && isDamage(cause)) {
             return new DamagedStoreException(
                     "cannot " + what + " the store in " + environment.getLocation() + " (" + cause + ")", cause);
         }

@@ -77,7 +77,7 @@ final class XodusEngineTest extends StorageEngineContract {
         }
         var file = logFile();
         Files.write(file, new byte[(int) Files.size(file)]);
-        assertThatThrownBy(this::open).isInstanceOf(StorageException.class).hasMessageContaining(directory.toString());
+        assertThatThrownBy(this::open).isInstanceOf(DamagedStoreException.class).hasMessageContaining(directory.toString());
     }
 
     @Test
@@ -136,7 +136,7 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void aFailedReadThrowsAStorageException() throws IOException {
+    void aReadOfAnOverwrittenFileIsDamage() throws IOException {
         try (var store = new XodusStore(environment())) {
             fill(store);
         }
@@ -145,10 +145,8 @@ final class XodusEngineTest extends StorageEngineContract {
             try (var view = store.view();
                     var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
                 assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(0)))
-                        .isInstanceOf(StorageException.class)
-                        .hasMessageContaining("cannot read the store in " + directory)
-                        .hasMessageEndingWith(
-                                "): check that its disk works and has free space, then restart the member");
+                        .isInstanceOf(DamagedStoreException.class)
+                        .hasMessageContaining("cannot read the store in " + directory);
                 assertThatThrownBy(cursor::next).isInstanceOf(StorageException.class);
             }
         }

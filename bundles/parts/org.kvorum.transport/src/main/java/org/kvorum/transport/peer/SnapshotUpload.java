@@ -45,6 +45,9 @@ final class SnapshotUpload {
     private static final int PIECE_BYTES = 256 << 10;
     private static final int ANSWER_BYTES_MAX = 64 << 10;
 
+    /** The receiver reads the whole database before it answers, at least this fast. */
+    private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
+
     private final long peerId;
     private final Local local;
     private final PeerUrl url;
@@ -138,7 +141,8 @@ final class SnapshotUpload {
         if (missing == 0) {
             reading = true;
             channel.writeAndFlush(new DefaultLastHttpContent());
-            expect(local.options().readTimeout(), "peer does not answer");
+            var checking = Duration.ofSeconds(database.sizeBytes() / CHECKED_BYTES_PER_SECOND);
+            expect(local.options().readTimeout().plus(checking), "peer does not answer");
             return;
         }
         reading = true;

@@ -74,13 +74,19 @@ public final class SnapshotFile {
         }
     }
 
-    /** Syncs and renames the file. Returns the failure, or {@code null}. */
+    /** Checks a complete file. */
+    interface Check {
+        void of(Path file) throws IOException;
+    }
+
+    /** Syncs, checks and renames the file. Returns the failure, or {@code null}. */
     @Nullable
-    String commit() {
+    String commit(Check check) {
         if (failure == null) {
             try {
                 open().sync();
                 close();
+                check.of(temporary);
                 if (disk.exists(target)) {
                     // The existing file is complete, too, and both have the same index.
                     disk.delete(temporary);

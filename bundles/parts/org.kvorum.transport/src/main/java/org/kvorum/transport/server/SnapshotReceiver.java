@@ -170,7 +170,7 @@ final class SnapshotReceiver implements RequestBody {
             return;
         }
         local.files().execute(() -> {
-            var failure = target.commit();
+            var failure = target.commit(local.handler()::checkDatabase);
             local.loop().run(() -> finish(snapshot, failure));
         });
     }

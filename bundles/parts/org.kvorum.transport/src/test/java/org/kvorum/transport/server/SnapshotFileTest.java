@@ -44,6 +44,6 @@ class SnapshotFileTest {
     private @Nullable String receive(FailPoints failPoints) {
         var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1), failPoints);
         file.write(ByteBuffer.allocate(10));
-        return file.commit();
+        return file.commit(whole -> {});
     }
 }

@@ -418,6 +418,11 @@ public final class Setting<T> {
             "storage-engine",
             "bbolt",
             "Storage engine for new data: bbolt, xodus, mvstore, memory or one of a plugin.");
+    public static final Setting<Duration> SCRUB_INTERVAL = duration(
+            KVORUM,
+            "scrub-interval",
+            Duration.ofHours(8),
+            "Time from one background check of all stored data to the next; 0 for none.");
     public static final Setting<String> PLUGINS_DIR = text(
             KVORUM,
             "plugins-dir",

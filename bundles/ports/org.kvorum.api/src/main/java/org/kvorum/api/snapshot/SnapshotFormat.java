@@ -23,6 +23,14 @@ public interface SnapshotFormat {
     SnapshotImage image(StoreView view, List<Bucket> buckets);
 
     /**
+     * Checks a file like {@link #read}, but faster.
+     *
+     * @throws SnapshotException if the file is damaged or has another format
+     * @throws IOException if it cannot be read
+     */
+    void check(Disk disk, Path file) throws IOException;
+
+    /**
      * Reads all records of a file in batches of puts: buckets in byte order of their names, records in byte order of
      * their keys. Ignores data after the image, such as a digest or zeros. Does not change the file.
      *

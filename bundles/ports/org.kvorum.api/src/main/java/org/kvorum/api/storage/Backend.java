@@ -94,6 +94,12 @@ public interface Backend extends AutoCloseable {
     CompletableFuture<Void> defragment();
 
     /**
+     * Begins a pass over the files of the store. A step waits for a running commit, and delays the next one. If the
+     * store is replaced, the pass starts again on the new one.
+     */
+    ScrubPass scrub();
+
+    /**
      * Prepares a store to replace the current one. Thread-safe. Blocks, because it may read the whole store.
      *
      * @param store not used elsewhere; the backend owns it from now on

@@ -2,11 +2,12 @@
 package org.kvorum.api.storage;
 
 import java.util.Optional;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * An open store: ordered buckets, one writer, many snapshot readers. Only one thread at a time calls {@link #write},
- * {@link #reclaim} and {@link #close}; all other methods must be thread-safe.
+ * {@link #reclaim}, {@link #scrub} and {@link #close}; all other methods must be thread-safe.
  *
  * <p>A store, its views and their cursors throw {@link DamagedStoreException} if the files do not hold what was
  * written, and {@link StorageException} for other failures.
@@ -43,6 +44,21 @@ public interface Store extends AutoCloseable {
      * @return whether another call can reclaim more
      */
     boolean reclaim();
+
+    /**
+     * Verifies a part of a bucket in the files. When a series of calls has reached the end of all buckets, it has found
+     * any damage that the records had before the first call. Batches are written between the calls. Blocks.
+     *
+     * <p>The default reads a view. A durable engine that keeps data in memory must read the files instead.
+     *
+     * @param from empty at the start of the bucket, otherwise {@link Scrubbed#next} of the last call on this store
+     * @param bytesMax positive; the call ends with the record or page that reaches this size
+     */
+    default Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        try (var view = view()) {
+            return Scrubbed.byReading(view, bucket, from, bytesMax);
+        }
+    }
 
     /** Closes the store. All views must be closed already. */
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.transport;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -16,6 +18,14 @@ public interface PeerHandler {
      * @return whether there was room for the message; otherwise it is dropped
      */
     boolean process(Message message);
+
+    /**
+     * Checks a database that was received for a snapshot, before the member gets it. Unlike the other methods, it is
+     * called on a thread for files, and blocks.
+     *
+     * @throws IOException if the file is damaged; the transport then deletes it, and the leader sends it again
+     */
+    default void checkDatabase(Path file) throws IOException {}
 
     /** Returns whether the id belongs to a member that was removed from the cluster. */
     boolean isRemoved(long id);

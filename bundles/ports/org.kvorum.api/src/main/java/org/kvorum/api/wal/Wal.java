@@ -4,7 +4,9 @@ package org.kvorum.api.wal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Snapshot;
@@ -48,6 +50,14 @@ public interface Wal extends Closeable {
      * @return whether there is more to free
      */
     boolean reclaim() throws IOException;
+
+    /**
+     * Begins a pass over all that has been written so far. Any thread may call this method and use the pass, also
+     * during other calls. A step throws {@link WalException} for damage in a segment that a start would read.
+     *
+     * @param obsolete receives the damage in older segments; the pass then continues with the next segment
+     */
+    ScrubPass scrub(Consumer<WalException> obsolete) throws IOException;
 
     /** Syncs and closes the log. */
     @Override

@@ -3,11 +3,16 @@ package org.kvorum.storage.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -610,6 +616,7 @@ public abstract class StorageEngineContract {
         try (var store = engine().open(options)) {
             assertThatThrownBy(() -> engine().open(options))
                     .isInstanceOf(StorageException.class)
+                    .isNotInstanceOf(DamagedStoreException.class)
                     .hasMessageContaining(options.directory().toString());
             store.write(numbered(A, 0, 10));
         }
@@ -729,6 +736,110 @@ public abstract class StorageEngineContract {
                 assertThat(all(view, A)).hasSize(records - deleted);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "value", "large value"})
+    void bitThatFlipsInAClosedStoreIsNeverServed(String place) throws IOException {
+        assumeTrue(engine().durable(), "the engine is not durable");
+        try (var store = open()) {
+            writeMarked(store);
+        }
+        flip(place);
+
+        assertThatThrownBy(() -> {
+                    try (var store = open();
+                            var view = store.view()) {
+                        all(view, Bucket.KEY);
+                    }
+                })
+                .isInstanceOf(DamagedStoreException.class);
+    }
+
+    /** The store has written and read the record, so it may have it in a cache. */
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "value", "large value", "last value"})
+    void bitThatFlipsInAnOpenStoreIsNeverServedAndIsFoundByAScrub(String place) throws IOException {
+        assumeTrue(engine().durable(), "the engine is not durable");
+        try (var store = open()) {
+            var written = writeMarked(store);
+            for (int i = 0; i < 3; i++) {
+                assertThat(allOf(store)).isEqualTo(written);
+            }
+            scrub(store, () -> {});
+            flip(place);
+
+            assertThat(catchThrowable(() -> assertThat(allOf(store)).isEqualTo(written)))
+                    .matches(thrown -> thrown == null || thrown instanceof DamagedStoreException);
+            assertThatThrownBy(() -> scrub(store, () -> {})).isInstanceOf(DamagedStoreException.class);
+        }
+    }
+
+    @Test
+    void scrubWorksInSmallStepsAndFindsNothingBesideWritesAndReclaiming() {
+        try (var store = open()) {
+            assertThat(scrub(store, () -> {})).isOne();
+            for (int i = 0; i < 5000; i += 500) {
+                store.write(numbered(Bucket.KEY, i, i + 500));
+            }
+            var random = new Random(1);
+            int steps = scrub(store, () -> {
+                int first = random.nextInt(5000);
+                store.write(numbered(Bucket.KEY, first, first + 50).delete(Bucket.KEY, key(random.nextInt(5000))));
+                store.reclaim();
+            });
+            assertThat(steps).isGreaterThan(1);
+        }
+    }
+
+    /** Scrubs the bucket of keys, and returns the number of steps. */
+    private static int scrub(Store store, Runnable betweenSteps) {
+        var position = Bytes.EMPTY;
+        for (int steps = 1; ; steps++) {
+            position = store.scrub(Bucket.KEY, position, 8 << 10).next();
+            if (position.isEmpty()) {
+                return steps;
+            }
+            assertThat(steps).isLessThan(1000);
+            betweenSteps.run();
+        }
+    }
+
+    private static Map<Bytes, Bytes> allOf(Store store) {
+        try (var view = store.view()) {
+            return all(view, Bucket.KEY);
+        }
+    }
+
+    /** Writes several batches with records that {@link #flip} can find, and returns all records. */
+    private static Map<Bytes, Bytes> writeMarked(Store store) {
+        store.write(numbered(Bucket.KEY, 0, 2000)
+                .put(Bucket.KEY, key(500).concat(value("[the key]")), value("v"))
+                .put(Bucket.KEY, key(1000), value("[the value]"))
+                .put(Bucket.KEY, key(1500), value("x".repeat(50_000) + "[the large value]")));
+        // An engine may take damage in its last batches for an incomplete write, when it opens the store.
+        store.write(numbered(Bucket.KEY, 2000, 3000));
+        store.write(numbered(Bucket.KEY, 3000, 4000));
+        store.write(new WriteBatch().put(Bucket.KEY, key(4000), value("[the last value]")));
+        return allOf(store);
+    }
+
+    /** Changes one bit in each copy of a marked record in the files. */
+    private void flip(String place) throws IOException {
+        var mark = "the " + place + "]";
+        int copies = 0;
+        try (var files = Files.walk(temporary.resolve("store"))) {
+            for (var file : files.filter(Files::isRegularFile).toList()) {
+                var content = Files.readString(file, StandardCharsets.ISO_8859_1);
+                for (int at = content.indexOf(mark); at >= 0; at = content.indexOf(mark, at + 1)) {
+                    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        channel.write(ByteBuffer.wrap(new byte[] {'t' ^ 1}), at);
+                    }
+                    copies++;
+                }
+            }
+        }
+        assumeTrue(copies > 0, "the engine compresses or encrypts its records");
     }
 
     private Store open() {

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.storage;
+
+import org.kvorum.bytes.Bytes;
+
+/**
+ * The result of {@link Store#scrub}.
+ *
+ * @param bytes the number of bytes that were verified
+ * @param next the position at which to continue; empty at the end of the bucket
+ */
+public record Scrubbed(long bytes, Bytes next) {
+    /** Reads keys and values of a view, for an engine that verifies what it reads. The position is a key. Blocks. */
+    public static Scrubbed byReading(StoreView view, Bucket bucket, Bytes from, long bytesMax) {
+        long bytes = 0;
+        try (var cursor = view.cursor(bucket, from, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                if (bytesMax <= bytes) {
+                    return new Scrubbed(bytes, cursor.key().compact());
+                }
+                bytes += (long) cursor.key().length() + cursor.value().length();
+            }
+        }
+        return new Scrubbed(bytes, Bytes.EMPTY);
+    }
+}
