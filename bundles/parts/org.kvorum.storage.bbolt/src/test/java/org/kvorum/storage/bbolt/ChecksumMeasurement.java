@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.bbolt;
 
+import org.kvorum.env.system.SystemEnvironment;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Locale;
