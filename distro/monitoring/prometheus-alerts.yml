@@ -53,6 +53,53 @@ groups:
         annotations:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.
           description: At 100 % the cluster refuses writes. Compact the history and defragment, or raise --quota-backend-bytes.
+      - alert: KvorumSpaceRunsOut
+        expr: kvorum_space_seconds_until_full < 3 * 24 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The {{ $labels.limit }} of {{ $labels.instance }} will be full in {{ $value | humanizeDuration }}.
+          description: The member's log and kvorumctl doctor name the largest prefixes. Delete keys, compact, or make room.
+      - alert: KvorumSpaceRunsOutSoon
+        expr: kvorum_space_seconds_until_full < 2 * 3600
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The {{ $labels.limit }} of {{ $labels.instance }} will be full in {{ $value | humanizeDuration }}.
+          description: The cluster then refuses writes, or the member stops. The member's log names the largest prefixes.
+      - alert: KvorumRepairHeldBack
+        expr: max without (instance, pod) (kvorum_repair_member_state{state="held_back"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Member {{ $labels.member }} needs one repair after the other.
+          description: Its disk is probably bad. Replace it.
+      - alert: KvorumRepairWaits
+        expr: max without (instance, pod) (kvorum_repair_member_state{state=~"damaged|empty"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Member {{ $labels.member }} is {{ $labels.state }}, and is not being repaired.
+          description: A repair needs a healthy majority of the others. kvorumctl doctor says what the member waits for.
+      - alert: KvorumRepairTakesLong
+        expr: max without (instance, pod) (kvorum_repair_member_state{state="repairing"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: The repair of member {{ $labels.member }} has not ended for 30 minutes.
+          description: The cluster tolerates one failure less meanwhile. Look at the log of that member.
+      - alert: KvorumScrubFoundDamage
+        expr: kvorum_scrub_errors_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The scrub of {{ $labels.instance }} has found damage in the {{ $labels.part }}.
+          description: Check its disk. Without --auto-repair, replace the member.
+      - alert: KvorumScrubIsLate
+        expr: time() - kvorum_scrub_last_pass_timestamp_seconds > 2 * 24 * 3600 and time() - process_start_time_seconds > 2 * 24 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The scrub of {{ $labels.instance }} has completed no pass for two days.
+          description: Damage in data that nobody reads may stay unnoticed. Look at the member's log.
       - alert: KvorumAlarm
         expr: etcd_debugging_server_alarms > 0
         labels: {severity: critical}

@@ -40,7 +40,17 @@ class CompatibilityTest {
     private static final Pattern FLAG = Pattern.compile("(?m)^  --([\\w-]+) '.*'\\n    (.*)$");
     private static final Pattern METRIC = Pattern.compile("\\b(etcd|grpc_server|process|go|kvorum)_\\w+");
     private static final Pattern LABELS = Pattern.compile("by \\(([\\w, ]+)\\)");
-    private static final String ONLY_WITH_TLS = "kvorum_tls_certificate_expiry_seconds";
+
+    /** The metrics that need a flag or an event. */
+    private static final Set<String> CONDITIONAL = Set.of(
+            "kvorum_tls_certificate_expiry_seconds",
+            "kvorum_space_prefix_bytes",
+            "kvorum_space_prefix_history_bytes",
+            "kvorum_repair_actions_total",
+            "kvorum_repair_member_state",
+            "kvorum_scrub_bytes_total",
+            "kvorum_scrub_errors_total");
+
     private static final String[] COMMON_PREFIXES = {"etcd_", "grpc_", "go_", "os_", "process_", "promhttp_"};
 
     /** The rows of each table by their first column, by the heading of its section. */
@@ -211,7 +221,7 @@ class CompatibilityTest {
                 var family = name.replaceFirst("_(bucket|sum|count)$", "");
                 assertThat(page.contains("# TYPE " + family + " ")
                                 || later.contains(family)
-                                || ONLY_WITH_TLS.equals(family))
+                                || CONDITIONAL.contains(family))
                         .as("%s in %s", name, expression)
                         .isTrue();
             }
