@@ -40,6 +40,7 @@
     <module>parts/org.kvorum.transport</module>
     <module>parts/org.kvorum.mvcc</module>
     <module>parts/org.kvorum.policy</module>
+    <module>parts/org.kvorum.repair</module>
     <module>parts/org.kvorum.watch</module>
     <module>parts/org.kvorum.lease</module>
     <module>edge/org.kvorum.lock</module>

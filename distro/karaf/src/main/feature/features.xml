@@ -30,6 +30,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.policy/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.proto/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.repair/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>

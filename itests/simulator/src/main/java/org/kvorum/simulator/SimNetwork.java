@@ -6,8 +6,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class SimNetwork {
     private final Trace trace;
     private final Duration latency;
     private final Map<String, SimTransport> listening = new HashMap<>();
+    private final Map<String, SimListener.Idle> idle = new TreeMap<>();
     private final Map<Wire, Long> lastArrivals = new HashMap<>();
     private final Map<String, Message.VoteResponse> votes = new HashMap<>();
     private final Set<Wire> cut = new HashSet<>();
@@ -51,6 +54,22 @@ final class SimNetwork {
         listening.put(url, transport);
     }
 
+    void idle(String url, SimListener.Idle member) {
+        idle.put(url, member);
+    }
+
+    void endIdle(String machine) {
+        idle.values().removeIf(member -> member.machine().equals(machine));
+    }
+
+    Optional<SimListener.Idle> idleAt(List<String> urls) {
+        return urls.stream().map(idle::get).filter(Objects::nonNull).findFirst();
+    }
+
+    Optional<SimListener.Idle> idleOn(String machine) {
+        return idle.values().stream().filter(member -> member.machine().equals(machine)).findFirst();
+    }
+
     void leave(SimTransport transport) {
         listening.values().removeIf(transport::equals);
     }
@@ -65,6 +84,7 @@ final class SimNetwork {
                 .distinct()
                 .toList();
         listening.values().removeAll(gone);
+        endIdle(machine);
         if (dark) {
             return;
         }
@@ -77,7 +97,7 @@ final class SimNetwork {
         }
     }
 
-    private List<SimTransport> everybody() {
+    List<SimTransport> everybody() {
         return listening.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
@@ -178,6 +198,19 @@ final class SimNetwork {
         if (repeatable && dice.chance(duplication)) {
             schedule(from, to, letter);
         }
+    }
+
+    /** Sends a message whose loss nobody notices. */
+    void carry(String from, String to, Runnable arrives) {
+        carry(from, to, false, new Letter() {
+            @Override
+            public void arrives() {
+                arrives.run();
+            }
+
+            @Override
+            public void isLost() {}
+        });
     }
 
     private void schedule(String from, String to, Letter letter) {

@@ -3,40 +3,51 @@ package org.kvorum.simulator;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
+import org.kvorum.api.transport.TransportOptions;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.RaftCodec;
 
 /** Sends requests to other members over the simulated network, which may lose requests and responses. */
 final class SimPeerClient implements PeerClient {
     private final SimNetwork network;
     private final String machine;
-    private final @Nullable EventLoop loop;
+    private final @Nullable SimTransport owner;
 
     /**
      * Creates a client.
      *
-     * @param loop delivers the responses after their delay; without a loop they come at once, or never
+     * @param owner its loop delivers the responses after their delay. Without it, that of the idle member does; if there
+     *     is none, they come at once, or never
      */
-    SimPeerClient(SimNetwork network, String machine, @Nullable EventLoop loop) {
+    SimPeerClient(SimNetwork network, String machine, @Nullable SimTransport owner) {
         this.network = network;
         this.machine = machine;
-        this.loop = loop;
+        this.owner = owner;
+    }
+
+    private Optional<EventLoop> loop() {
+        return owner == null ? network.idleOn(machine).map(SimListener.Idle::loop) : Optional.of(owner.loop());
     }
 
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> question) {
-        var here = loop;
-        return here == null ? askNow(urls, question) : ask(urls, timeout, question, here);
+        return loop().map(here -> ask(urls, timeout, question, here)).orElseGet(() -> askNow(urls, question));
     }
 
     private <T> CompletionStage<T> askNow(List<String> urls, Function<SimTransport, CompletionStage<T>> question) {
@@ -52,45 +63,34 @@ final class SimPeerClient implements PeerClient {
 
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> question, EventLoop here) {
+        var target = network.at(urls);
+        if (target != null) {
+            return exchange(target.machine(), target.loop(), timeout, () -> question.apply(target), here);
+        }
         var answer = new CompletableFuture<T>();
         here.schedule(
-                timeout, () -> answer.completeExceptionally(new PeerUnavailableException("no answer from " + urls)));
-        var target = network.at(urls);
-        if (target == null) {
-            here.schedule(
-                    network.delay(),
-                    () -> answer.completeExceptionally(new PeerUnavailableException("no member listens at " + urls)));
-            return answer;
-        }
-        network.carry(
-                machine, target.machine(), false, letter(() -> target.loop().execute(() -> {
-                    var unused = question.apply(target)
-                            .whenComplete((value, failure) -> network.carry(
-                                    target.machine(),
-                                    machine,
-                                    false,
-                                    letter(() -> here.execute(() -> {
-                                        if (failure == null) {
-                                            answer.complete(value);
-                                        } else {
-                                            answer.completeExceptionally(
-                                                    new PeerUnavailableException("internal error: " + failure));
-                                        }
-                                    }))));
-                })));
+                network.delay(),
+                () -> answer.completeExceptionally(new PeerUnavailableException("no member listens at " + urls)));
         return answer;
     }
 
-    private static SimNetwork.Letter letter(Runnable arrives) {
-        return new SimNetwork.Letter() {
-            @Override
-            public void arrives() {
-                arrives.run();
+    private <T> CompletionStage<T> exchange(
+            String target, EventLoop there, Duration timeout, Supplier<CompletionStage<T>> question, EventLoop here) {
+        var answer = new CompletableFuture<T>();
+        var timer = here.schedule(
+                timeout, () -> answer.completeExceptionally(new PeerUnavailableException("no answer from " + target)));
+        BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(target, machine, () -> here.execute(() -> {
+            timer.cancel();
+            if (failure == null) {
+                answer.complete(value);
+            } else {
+                answer.completeExceptionally(new PeerUnavailableException("internal error: " + failure));
             }
-
-            @Override
-            public void isLost() {}
-        };
+        }));
+        network.carry(machine, target, () -> there.execute(() -> {
+            var unused = question.get().whenComplete(reply);
+        }));
+        return answer;
     }
 
     @Override
@@ -142,6 +142,35 @@ final class SimPeerClient implements PeerClient {
     @Override
     public CompletionStage<Boolean> downgradeEnabled(List<String> urls, Duration timeout) {
         return ask(urls, timeout, target -> target.service().downgradeEnabled());
+    }
+
+    @Override
+    public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
+        var report = network.idleAt(urls)
+                .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> idle.handler().report().thenApply(Optional::of), loop().orElseThrow()))
+                .orElseGet(() -> ask(urls, timeout, target -> target.service().repairReport()));
+        return report.whenComplete((answer, failure) -> {
+            if (owner != null) {
+                owner.answered(urls, failure == null);
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout) {
+        return ask(urls, timeout, target -> target.service().sendDatabase(to));
+    }
+
+    @Override
+    public CompletionStage<Void> propose(
+            List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout) {
+        var encoded = RaftCodec.encode(proposal);
+        return ask(
+                urls,
+                timeout,
+                target -> target.takeProposal(sender.clusterId(), encoded)
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : CompletableFuture.<Void>failedFuture(new PeerUnavailableException("refused")));
     }
 
     @Override

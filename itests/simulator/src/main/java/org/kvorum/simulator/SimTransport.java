@@ -10,11 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.transport.DatabaseSource;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerService;
@@ -60,7 +64,7 @@ final class SimTransport implements Transport {
         this.handler = handler;
         this.service = service;
         this.loop = environment.newEventLoop("transport", handler::failed);
-        this.client = new SimPeerClient(network, machine, loop);
+        this.client = new SimPeerClient(network, machine, this);
     }
 
     String machine() {
@@ -173,6 +177,38 @@ final class SimTransport implements Transport {
         });
     }
 
+    /** Returns the attempt to open a stream to an address at which no peer runs; empty if no peer has that address. */
+    Optional<PeerCall> call(List<String> urls) {
+        var called = peers.entrySet().stream()
+                .filter(peer -> peer.getValue().equals(urls))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        called.ifPresent(active::remove);
+        return called.map(id -> new PeerCall(clusterId(), localId(), id, options.advertisedUrls()));
+    }
+
+    /** Notes whether a peer has answered. Real streams connect all members, also those that send no messages. */
+    void answered(List<String> urls, boolean answered) {
+        var target = network.at(urls);
+        peers.forEach((id, known) -> {
+            if (known.equals(urls) && answered && target != null && target.localId() == id) {
+                active.putIfAbsent(id, environment.ticker().nanos());
+            } else if (known.equals(urls)) {
+                active.remove(id);
+            }
+        });
+    }
+
+    /** Takes a proposal of a process that is no peer; returns whether it was taken. */
+    boolean takeProposal(long clusterId, Bytes encoded) {
+        var message = RaftCodec.decodeMessage(encoded);
+        return !closed
+                && clusterId == clusterId()
+                && message.to() == localId()
+                && !handler.isRemoved(message.from())
+                && handler.process(message);
+    }
+
     private void report(long id, SendFailure cause) {
         loop.execute(() -> unreachable(id, cause));
     }
@@ -199,15 +235,7 @@ final class SimTransport implements Transport {
             return;
         }
         if (handler.isRemoved(sender.localId())) {
-            network.carry(machine, sender.machine, false, new SimNetwork.Letter() {
-                @Override
-                public void arrives() {
-                    sender.loop.execute(sender.handler::removed);
-                }
-
-                @Override
-                public void isLost() {}
-            });
+            network.carry(machine, sender.machine, () -> sender.loop.execute(sender.handler::removed));
             return;
         }
         // A stream includes the sender's URLs, so that a member can answer before it has applied the membership.
@@ -236,6 +264,9 @@ final class SimTransport implements Transport {
         var target = network.at(peers.getOrDefault(to, List.of()));
         var outcome = new SnapshotOutcome(to);
         if (target == null) {
+            network.idleAt(peers.getOrDefault(to, List.of()))
+                    .ifPresent(idle -> network.carry(machine, idle.machine(), () -> idle.loop()
+                            .execute(() -> idle.listener().take((Message.InstallSnapshot) RaftCodec.decodeMessage(encoded), content))));
             outcome.is(false);
             return;
         }
@@ -243,15 +274,7 @@ final class SimTransport implements Transport {
                 .add(() -> machine + " > " + target.machine() + " " + Describe.message(message) + " of "
                         + content.length() + " bytes");
         loop.schedule(SNAPSHOT_TIMEOUT, () -> outcome.is(false));
-        network.carry(machine, target.machine(), false, new SimNetwork.Letter() {
-            @Override
-            public void arrives() {
-                target.loop.execute(() -> target.takeSnapshot(SimTransport.this, encoded, content, outcome));
-            }
-
-            @Override
-            public void isLost() {}
-        });
+        network.carry(machine, target.machine(), () -> target.loop.execute(() -> target.takeSnapshot(this, encoded, content, outcome)));
     }
 
     private static Bytes read(DatabaseSource database) throws IOException {
@@ -271,26 +294,16 @@ final class SimTransport implements Transport {
         boolean taken;
         try {
             var message = (Message.InstallSnapshot) RaftCodec.decodeMessage(encoded);
-            save(message.snapshot().index(), content);
+            save(environment.disk(), options.snapDirectory(), message.snapshot().index(), content, handler);
             taken = handler.process(message);
         } catch (IOException e) {
             taken = false;
         }
         boolean arrived = taken;
-        network.carry(machine, sender.machine, false, new SimNetwork.Letter() {
-            @Override
-            public void arrives() {
-                sender.loop.execute(() -> outcome.is(arrived));
-            }
-
-            @Override
-            public void isLost() {}
-        });
+        network.carry(machine, sender.machine, () -> sender.loop.execute(() -> outcome.is(arrived)));
     }
 
-    private void save(long index, Bytes content) throws IOException {
-        var disk = environment.disk();
-        var directory = options.snapDirectory();
+    static void save(Disk disk, Path directory, long index, Bytes content, @Nullable PeerHandler handler) throws IOException {
         disk.createDirectories(directory);
         Path making = directory.resolve("tmp" + index);
         disk.delete(making);
@@ -298,7 +311,9 @@ final class SimTransport implements Transport {
             file.write(content.asByteBuffer(), 0);
             file.sync();
         }
-        handler.checkDatabase(making);
+        if (handler != null) {
+            handler.checkDatabase(making);
+        }
         disk.rename(making, directory.resolve(String.format(Locale.ROOT, "%016x.snap.db", index)));
         disk.syncDirectory(directory);
     }

@@ -186,7 +186,7 @@ final class RaftLog {
     void commitTo(long index) {
         if (committed < index) {
             if (lastIndex() < index) {
-                throw new AssertionError("commit " + index + " beyond the last entry " + lastIndex()
+                throw new LostEntriesError("commit " + index + " beyond the last entry " + lastIndex()
                         + ": the log is damaged, or an older copy has replaced it");
             }
             committed = index;

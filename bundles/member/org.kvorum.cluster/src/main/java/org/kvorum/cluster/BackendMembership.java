@@ -4,6 +4,7 @@ package org.kvorum.cluster;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -14,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.ErrorCode;
@@ -44,6 +46,9 @@ final class BackendMembership implements Membership {
     private static final Bytes CONF_STATE = Bytes.utf8("confState");
     private static final Bytes STORAGE_VERSION = Bytes.utf8("storageVersion");
 
+    /** The context of a removal that leaves a vacancy. etcd does not read the context of a removal. */
+    static final Bytes VACANCY = Bytes.utf8("vacancy");
+
     private static final int ONE_STORE_SINCE_MINOR = 6;
 
     private static final String LEGACY_VERSION = "/0/version";
@@ -53,6 +58,9 @@ final class BackendMembership implements Membership {
     private final int learnersMax;
     private volatile Image image;
 
+    /** Stored as the values of their removed ids, which etcd does not read. */
+    private volatile List<MemberInfo> vacancies;
+
     /** Whether entries are applied to {@link #image} only. */
     private boolean replaying;
 
@@ -60,6 +68,7 @@ final class BackendMembership implements Membership {
         this.backend = backend;
         this.learnersMax = learnersMax;
         this.image = load(backend);
+        this.vacancies = loadVacancies(backend);
     }
 
     /**
@@ -118,6 +127,12 @@ final class BackendMembership implements Membership {
     @Override
     public void restore() {
         image = load(backend);
+        vacancies = loadVacancies(backend);
+    }
+
+    @Override
+    public List<MemberInfo> vacancies() {
+        return vacancies;
     }
 
     @Override
@@ -231,9 +246,12 @@ final class BackendMembership implements Membership {
         return numbers.length < 2 || (numbers[0].equals("3") && Integer.parseInt(numbers[1]) < ONE_STORE_SINCE_MINOR);
     }
 
-    private void remove(long id) {
+    private void remove(long id, boolean vacancy) {
         delete(Bucket.MEMBERS, key(id));
-        put(Bucket.MEMBERS_REMOVED, key(id), REMOVED);
+        put(Bucket.MEMBERS_REMOVED, key(id), vacancy ? new MemberJson(known(id), false).encode() : REMOVED);
+        if (vacancy && !replaying) {
+            vacancies = Stream.concat(vacancies.stream(), Stream.of(known(id))).toList();
+        }
         image = image.without(id);
         summarize();
     }
@@ -310,7 +328,7 @@ final class BackendMembership implements Membership {
                             change.type() == ConfChangeType.ADD_LEARNER_NODE));
                 }
             }
-            case REMOVE_NODE -> remove(id);
+            case REMOVE_NODE -> remove(id, change.context().equals(VACANCY));
             case UPDATE_NODE -> {
                 var old = known(id);
                 var urls = MemberJson.decode(change.context()).member().peerUrls();
@@ -371,6 +389,12 @@ final class BackendMembership implements Membership {
     private void store(MemberInfo member) {
         put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode());
         image = image.with(member);
+        for (var vacancy : vacancies) {
+            if (!replaying && !Collections.disjoint(vacancy.peerUrls(), member.peerUrls())) {
+                put(Bucket.MEMBERS_REMOVED, key(vacancy.id()), REMOVED);
+                vacancies = vacancies.stream().filter(other -> !other.equals(vacancy)).toList();
+            }
+        }
         summarize();
     }
 
@@ -423,6 +447,19 @@ final class BackendMembership implements Membership {
                     version == null ? "" : version.toStringUtf8(),
                     target(view.get(Bucket.CLUSTER, DOWNGRADE)));
         }
+    }
+
+    private static List<MemberInfo> loadVacancies(Backend backend) {
+        var found = new ArrayList<MemberInfo>();
+        try (var view = backend.view();
+                var cursor = view.cursor(Bucket.MEMBERS_REMOVED, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                if (cursor.value().toStringUtf8().startsWith("{")) {
+                    found.add(MemberJson.decode(cursor.value()).member());
+                }
+            }
+        }
+        return List.copyOf(found);
     }
 
     /** Returns the voters in the summary; none if there is no summary. */

@@ -59,12 +59,18 @@ public final class BackendMembershipFactory implements MembershipFactory {
     @Override
     public ConfChange addition(long requestId, List<String> peerUrls, boolean learner, long unixSeconds) {
         long id = MemberIds.member(peerUrls, "", OptionalLong.of(unixSeconds));
-        var member = new MemberInfo(id, "", peerUrls.stream().sorted().toList(), List.of(), learner);
-        return new ConfChange(
-                requestId,
-                learner ? ConfChangeType.ADD_LEARNER_NODE : ConfChangeType.ADD_NODE,
-                id,
-                new MemberJson(member, false).encode());
+        return addition(requestId, new MemberInfo(id, "", peerUrls.stream().sorted().toList(), List.of(), learner));
+    }
+
+    @Override
+    public ConfChange addition(long requestId, MemberInfo member) {
+        var type = member.learner() ? ConfChangeType.ADD_LEARNER_NODE : ConfChangeType.ADD_NODE;
+        return new ConfChange(requestId, type, member.id(), new MemberJson(member, false).encode());
+    }
+
+    @Override
+    public ConfChange vacancy(long id) {
+        return new ConfChange(0, ConfChangeType.REMOVE_NODE, id, BackendMembership.VACANCY);
     }
 
     @Override

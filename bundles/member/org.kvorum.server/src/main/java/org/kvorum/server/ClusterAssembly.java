@@ -132,9 +132,12 @@ final class ClusterAssembly {
         joining.advanceElection();
         versions.start();
         downgrades.endWhenReached(loop, options.get(Setting.DOWNGRADE_CHECK_TIME), isLeader, memberVersions, closed);
-        corruptionChecks.compareRegularly(loop, options.get(Setting.CORRUPT_CHECK_TIME));
-        if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {
-            corruptionChecks.compareCompactionsRegularly(loop, options.get(Setting.COMPACT_HASH_CHECK_TIME));
+        // The repair compares the members itself, and needs no alarm that stops all writes.
+        if (!options.get(Setting.AUTO_REPAIR)) {
+            corruptionChecks.compareRegularly(loop, options.get(Setting.CORRUPT_CHECK_TIME));
+            if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {
+                corruptionChecks.compareCompactionsRegularly(loop, options.get(Setting.COMPACT_HASH_CHECK_TIME));
+            }
         }
         if (options.get(Setting.AUTO_PROMOTE_LEARNERS)) {
             promotion.promoteAutomatically(closed);

@@ -1,29 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
-import org.kvorum.api.member.Setting;
-import org.kvorum.api.member.StartException;
-import org.kvorum.api.transport.PeerListener;
+import org.kvorum.api.repair.Repair;
 import org.kvorum.command.Command;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.LivingMembers;
 import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
+import org.kvorum.server.repair.RepairAnswers;
+import org.kvorum.server.repair.Supervised;
 import org.kvorum.server.request.ClusterRequests;
 import org.kvorum.server.request.DiagnosticRequests;
 import org.kvorum.server.request.Dispatcher;
@@ -46,6 +49,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.Repairing;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +66,8 @@ final class MemberAssembly {
     private final StorageAssembly storage;
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
+    private final @Nullable Repair repair;
+    private @Nullable EventLoop repairLoop;
 
     final MemberRuntime runtime;
     final MemberData data;
@@ -87,14 +93,17 @@ final class MemberAssembly {
      *
      * @param resources the environment of the parts; the caller closes its resources if this or the start fails
      */
-    MemberAssembly(Parts parts, TrackingEnvironment resources, ServerSettings options, Lifecycle lifecycle) {
+    MemberAssembly(Parts parts, TrackingEnvironment resources, ServerSettings options, Lifecycle lifecycle, @Nullable Repairing repairing) {
+        repair = repairing == null ? null : repairing.repair();
         tenant = resources.track(resources.memory().join());
         var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
-        var listener = resources.track(listen(parts, options));
+        // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
+        // get an answer at once.
+        var listener = resources.track(parts.listen(options));
         var loops = Loops.of(resources, listener, lifecycle::fail);
         runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
-        data = new Bootstrap(parts, resources, runtime).open();
+        data = new Bootstrap(parts, resources, runtime).open(repairing == null ? null : repairing.recovered());
 
         state = new StateAssembly(runtime, parts, data, resources);
         tenant.measureData(state::dataBytesInHeap);
@@ -124,25 +133,13 @@ final class MemberAssembly {
         var leases = newLeaderLeases();
         roles = newRoles(leases);
 
+        var repairs = new RepairAnswers(
+                repair, runtime, data.memberId(), data.membership(), raft.peers, raft.barrier, storage.snapshotSender);
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
-                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received(), lifecycle::fail, runtime.failPoints()),
-                new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion)));
-    }
-
-    /**
-     * Listens before anything else, like etcd. So another process at the same address is noticed early, and peers get
-     * an answer at once.
-     */
-    private static PeerListener listen(Parts parts, ServerSettings options) {
-        try {
-            return parts.transports()
-                    .securedBy(options.config())
-                    .listen(options.get(Setting.LISTEN_PEER_URLS), parts.environment());
-        } catch (IOException e) {
-            throw new StartException("cannot listen at --listen-peer-urls: " + e.getMessage(), e);
-        }
+                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received(), new LivingMembers(data.memberId(), parts.memberships(), raft.peers), lifecycle::fail, runtime.failPoints()),
+                new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
     }
 
     private LeaseExpiry newLeaseExpiry() {
@@ -212,7 +209,7 @@ final class MemberAssembly {
                         cluster.versions),
                 new UserRequests(dispatcher, machine.auth(), logins),
                 new DiagnosticRequests(
-                        dispatcher, runtime, reporter, data.membership(), raft.peers, raft.consensus, state.policy, state.space));
+                        dispatcher, runtime, reporter, data.membership(), raft.peers, raft.consensus, state.policy, state.space, repair));
     }
 
     private Applier newApplier(Writes writes) {
@@ -260,8 +257,13 @@ final class MemberAssembly {
      * Makes the changes to the data directory that the start needs, and starts the consensus. Call it after the last
      * check that may refuse the start. Completes when the member has joined, or has tried that for five seconds.
      */
-    CompletableFuture<Void> start() {
+    CompletableFuture<Void> start(Member member) {
         data.accept().run();
+        if (repair != null) {
+            var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
+            repairLoop = loop;
+            repair.supervise(new Supervised(member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration));
+        }
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();
         state.space.start();
@@ -299,6 +301,7 @@ final class MemberAssembly {
         Stream.<AutoCloseable>of(
                         () -> raft.proposals.end(ErrorCode.STOPPED),
                         tenant,
+                        () -> Optional.ofNullable(repairLoop).ifPresent(EventLoop::close),
                         runtime.watchdog()::close,
                         state.space,
                         cluster.joining::stop,

@@ -6,64 +6,114 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StartedMember;
+import org.kvorum.api.repair.Recovered;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.server.cluster.RemovedException;
+import org.kvorum.server.repair.Idle;
+import org.kvorum.server.runtime.Damages;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.InitialMembers;
+import org.kvorum.server.start.NoDataException;
 import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.Repairing;
 import org.kvorum.text.FileFailure;
 
 /**
  * Starts a member, with OSGi and without: at once if it has a log, otherwise after the discovery of the founders of its
- * cluster.
+ * cluster. With {@code --auto-repair}, a member that is empty or damaged stays idle until it is recovered.
  */
 public final class MemberStart implements StartedMember {
     private final Parts parts;
-    private final MemberSettings config;
+    private final Discovery discovery;
+    private final @Nullable Repair repair;
     private final Consumer<Throwable> failure;
     private final CompletableFuture<Member> ready = new CompletableFuture<>();
+    private volatile MemberSettings config;
+
+    /** The reason why the member has stopped, if a repair helps. */
+    private volatile @Nullable Damage damage;
 
     /** No code of a caller runs under this lock: it may block on a thread that waits for it (deadlock). */
     private final Object lock = new Object();
 
     private @Nullable EventLoop searchLoop;
     private @Nullable CompletableFuture<DiscoveredCluster> search;
+    private @Nullable Idle idle;
     private @Nullable RunningMember running;
     private boolean ended;
 
-    private MemberStart(Parts parts, MemberSettings config, Consumer<Throwable> failure) {
+    private MemberStart(
+            Parts parts, MemberSettings config, Discovery discovery, @Nullable Repair repair, Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
+        this.discovery = discovery;
+        this.repair = repair;
         this.failure = failure;
     }
 
     /**
      * Starts a member; see {@link MemberFactory#start}.
      *
-     * @param discovery asked only if the member has no log; may throw
+     * @param discovery asked only if the member has no log, or a damaged one; may throw
+     * @param repairs asked only with {@code --auto-repair}
      */
     public static MemberStart begin(
-            Parts parts, MemberSettings config, Discovery discovery, Consumer<Throwable> failure) {
-        var start = new MemberStart(parts, config, failure);
+            Parts parts,
+            MemberSettings config,
+            Discovery discovery,
+            Supplier<RepairFactory> repairs,
+            Consumer<Throwable> failure) {
+        var repair = config.get(Setting.AUTO_REPAIR)
+                ? repairs.get().open(config, parts.environment(), parts.memberships(), parts.metrics())
+                : null;
+        return new MemberStart(parts, config, discovery, repair, failure).begin(null);
+    }
+
+    private MemberStart begin(@Nullable Damage known) {
         try {
-            if (start.hasLog()) {
-                start.run(config);
+            if (repair != null && known != null) {
+                recover(repair, known);
+            } else if (repair != null) {
+                runOrRecover(new Repairing(repair, new Recovered.Restart()));
+            } else if (hasLog()) {
+                run(config, null);
             } else {
-                start.discover(discovery);
+                failStartWith(discover().thenAccept(founded -> run(founded, null)));
             }
         } catch (RuntimeException | Error e) {
-            start.ready.completeExceptionally(e);
+            ready.completeExceptionally(e);
         }
-        return start;
+        return this;
+    }
+
+    @Override
+    public MemberStart restart() {
+        abort();
+        // The cluster that this flag has made may have other members by now.
+        var next = config.with(Setting.FORCE_NEW_CLUSTER, false);
+        return new MemberStart(parts, next, discovery, repair, failure).begin(damage);
+    }
+
+    /** Applies new settings to the running member, and keeps them for a restart. */
+    public void reconfigure(MemberSettings next) {
+        config = next;
+        running().ifPresent(member -> member.reconfigure(next));
     }
 
     private boolean hasLog() {
@@ -75,34 +125,97 @@ public final class MemberStart implements StartedMember {
         }
     }
 
-    private void discover(Discovery discovery) {
-        var loop = parts.environment().newEventLoop("kvorum-discovery", ready::completeExceptionally);
+    /** Returns the loop for the time before the member runs. */
+    private EventLoop loop() {
         synchronized (lock) {
-            searchLoop = loop;
+            if (searchLoop == null) {
+                searchLoop = parts.environment().newEventLoop("kvorum-discovery", ready::completeExceptionally);
+            }
+            return searchLoop;
         }
-        var asked = discovery.discover(new DiscoveryRequest(config, loop, this::idOf));
+    }
+
+    /** Completes with the settings, in which the founders are named. */
+    private CompletableFuture<MemberSettings> discover() {
+        CompletableFuture<DiscoveredCluster> asked;
         synchronized (lock) {
-            search = asked;
+            asked = search;
         }
-        var unused = asked.thenAccept(cluster -> run(config.with(Setting.INITIAL_CLUSTER, cluster.initialCluster())
-                        .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token())))
-                .exceptionally(error -> {
-                    ready.completeExceptionally(Futures.unwrap(error));
-                    return null;
-                });
+        if (asked == null) {
+            asked = discovery.discover(new DiscoveryRequest(config, loop(), this::idOf));
+            synchronized (lock) {
+                search = asked;
+            }
+        }
+        return asked.thenApply(cluster -> config.with(Setting.INITIAL_CLUSTER, cluster.initialCluster())
+                .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token()));
+    }
+
+    private void failStartWith(CompletableFuture<Void> step) {
+        var unused = step.exceptionally(error -> {
+            ready.completeExceptionally(Futures.unwrap(error));
+            return null;
+        });
+    }
+
+    private void runOrRecover(Repairing how) {
+        try {
+            // The recovery has run the discovery before it lets a member found a cluster.
+            run(how.recovered() instanceof Recovered.Found ? discover().join() : config, how);
+        } catch (NoDataException e) {
+            recover(how.repair(), null);
+        } catch (RuntimeException e) {
+            var found = Damages.of(e).filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
+            recover(how.repair(), found.orElseThrow(() -> e));
+        }
+    }
+
+    private void recover(Repair repairer, @Nullable Damage found) {
+        CompletableFuture<Recovered> recovered;
+        Idle waiting;
+        EventLoop loop;
+        synchronized (lock) {
+            if (ended) {
+                return;
+            }
+            loop = loop();
+            waiting = new Idle(parts, new ServerSettings(config), repairer, loop, found, () -> discover()
+                    .thenApply(founded -> InitialMembers.founders(parts, new ServerSettings(founded))));
+            idle = waiting;
+            recovered = waiting.recover();
+        }
+        failStartWith(recovered.thenAcceptAsync(
+                how -> {
+                    waiting.close();
+                    synchronized (lock) {
+                        idle = null;
+                    }
+                    runOrRecover(new Repairing(repairer, how));
+                },
+                loop));
+    }
+
+    private void failed(Throwable cause) {
+        if (repair != null) {
+            damage = cause instanceof RemovedException && repair.isWanted()
+                    ? new Damage(Damage.Part.LOG, "this member was removed, but --members-file names it")
+                    : Damages.of(cause).orElse(null);
+        }
+        var found = damage;
+        failure.accept(found == null ? cause : new RestartException(found));
     }
 
     private long idOf(String self, String token) {
         return parts.memberships().initial(self, token).members().get(0).id();
     }
 
-    private void run(MemberSettings settings) {
+    private void run(MemberSettings settings, @Nullable Repairing repairing) {
         RunningMember member;
         synchronized (lock) {
             if (ended) {
                 return;
             }
-            member = RunningMember.start(parts, settings, failure);
+            member = RunningMember.start(parts, settings, repairing, this::failed);
             running = member;
         }
         var unused = member.ready().thenRun(() -> ready.complete(member));
@@ -154,6 +267,14 @@ public final class MemberStart implements StartedMember {
         }
         if (loop != null) {
             loop.close();
+        }
+        Idle waiting;
+        synchronized (lock) {
+            waiting = idle;
+            idle = null;
+        }
+        if (waiting != null) {
+            waiting.close();
         }
         ready.completeExceptionally(new CancellationException("the member was closed before it was ready"));
     }

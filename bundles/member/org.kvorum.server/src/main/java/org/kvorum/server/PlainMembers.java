@@ -12,6 +12,7 @@ import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
+import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
@@ -35,7 +36,7 @@ public final class PlainMembers implements MemberFactory {
                         Discovery::mode)
                 .discover(request);
         return MemberStart.begin(
-                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))), settings, discovery, failure);
+                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))), settings, discovery, () -> source.part(RepairFactory.class), failure);
     }
 
     /** Returns the part that a setting selects by its name. */

@@ -32,6 +32,7 @@ import org.kvorum.command.CompactionRequest;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.Repairing;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.AutoCompactor;
 import org.slf4j.Logger;
@@ -56,10 +57,16 @@ public final class RunningMember implements Member, AutoCloseable {
      * @throws StartException if the member cannot start; all resources are then closed, and the caller may try again
      */
     public static RunningMember start(Parts parts, MemberSettings settings, Consumer<Throwable> failure) {
+        return start(parts, settings, null, failure);
+    }
+
+    /** Starts a member with its repair, if it has one. */
+    static RunningMember start(
+            Parts parts, MemberSettings settings, @Nullable Repairing repairing, Consumer<Throwable> failure) {
         var resources = new TrackingEnvironment(parts.environment());
         try {
             return new RunningMember(new MemberAssembly(
-                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure)));
+                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure), repairing));
         } catch (RuntimeException | Error e) {
             resources.closeAll();
             throw e;
@@ -101,7 +108,7 @@ public final class RunningMember implements Member, AutoCloseable {
             parts.cluster.corruptionChecks.checkBeforeStart();
         }
         compactor = newCompactor(options.config());
-        return parts.start();
+        return parts.start(this);
     }
 
     private AutoCompactor newCompactor(MemberSettings settings) {

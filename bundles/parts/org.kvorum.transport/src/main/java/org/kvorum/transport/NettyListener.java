@@ -5,17 +5,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.transport.IdleHandler;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
+import org.kvorum.raft.Message;
+import org.kvorum.transport.net.HttpRequests;
+import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerSecurity;
 import org.kvorum.transport.net.PeerUrl;
+import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.Traffic;
 import org.kvorum.transport.server.PeerPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +41,7 @@ final class NettyListener implements PeerListener {
     private final PeerLoop loop;
     private final PeerPort port;
     private boolean taken;
+    private volatile @Nullable EventLoop files;
 
     /** Receives faults of the loops; replaced by the member. */
     private volatile Consumer<Throwable> failure = broken -> LOG.error("the port for peers has failed", broken);
@@ -85,16 +93,38 @@ final class NettyListener implements PeerListener {
         taken = true;
         var guarded = new GuardedHandler(handler);
         failure = guarded::failed;
-        return new NettyTransport(options, environment, this, metrics, guarded, service);
+        return new NettyTransport(local(options, guarded), this, service);
+    }
+
+    @Override
+    public void idle(IdleHandler handler) {
+        port.idle(handler);
+    }
+
+    @Override
+    public synchronized void receiveDatabases(TransportOptions options, Consumer<Message.InstallSnapshot> received) {
+        var inbox = new DatabaseInbox(received, this::failed);
+        port.receiveSnapshots(local(options, inbox), inbox);
+    }
+
+    /** Returns the objects for the connections of a member. Call it once. */
+    synchronized Local local(TransportOptions options, PeerHandler handler) {
+        var made = environment.newEventLoop("kvorum-peer-files", handler::failed);
+        files = made;
+        return new Local(
+                options,
+                environment,
+                new PeerHeaders(options),
+                loop,
+                made,
+                new HttpRequests(loop, options.dialTimeout()),
+                handler,
+                new Traffic(metrics, options.localId()));
     }
 
     @Override
     public EventLoop newEventLoop(Environment environment, String name, Consumer<Throwable> failure) {
         return loop.share(failure);
-    }
-
-    PeerLoop loop() {
-        return loop;
     }
 
     PeerPort port() {
@@ -106,6 +136,10 @@ final class NettyListener implements PeerListener {
         port.close();
         loop.close();
         names.close();
+        var writing = files;
+        if (writing != null) {
+            writing.close();
+        }
     }
 
     @Override

@@ -9,25 +9,18 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.api.transport.Transport;
-import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.AddressText;
 import org.kvorum.transport.net.HttpPeerClient;
-import org.kvorum.transport.net.HttpRequests;
-import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.peer.Activity;
 import org.kvorum.transport.peer.Local;
 import org.kvorum.transport.peer.Peer;
-import org.kvorum.transport.peer.Traffic;
 import org.kvorum.transport.server.Directory;
 import org.kvorum.transport.server.SnapshotFile;
 import org.slf4j.Logger;
@@ -42,7 +35,6 @@ final class NettyTransport implements Transport, Directory {
 
     private final Local local;
     private final NettyListener listener;
-    private final EventLoop files;
     private final PeerService service;
     private final PeerClient client;
     /** Owned by the loop. */
@@ -52,27 +44,11 @@ final class NettyTransport implements Transport, Directory {
     private boolean flushing;
     private boolean closed;
 
-    NettyTransport(
-            TransportOptions options,
-            Environment environment,
-            NettyListener listener,
-            Metrics metrics,
-            GuardedHandler handler,
-            PeerService service) {
-        this.service = service;
+    NettyTransport(Local local, NettyListener listener, PeerService service) {
+        this.local = local;
         this.listener = listener;
-        this.files = environment.newEventLoop("kvorum-peer-files", handler::failed);
-        var loop = listener.loop();
-        this.local = new Local(
-                options,
-                environment,
-                new PeerHeaders(options),
-                loop,
-                files,
-                new HttpRequests(loop, options.dialTimeout()),
-                handler,
-                new Traffic(metrics, options.localId()));
-        this.client = new HttpPeerClient(loop, local.requests(), () -> {});
+        this.service = service;
+        this.client = new HttpPeerClient(local.loop(), local.requests(), () -> {});
     }
 
     @Override
@@ -202,7 +178,7 @@ final class NettyTransport implements Transport, Directory {
                                 peer.sendSnapshot(message, database);
                                 return;
                             }
-                            files.execute(() -> {
+                            local.files().execute(() -> {
                                 database.close();
                                 local.loop().run(() -> local.handler().reportSnapshot(message.to(), false));
                             });
@@ -230,7 +206,6 @@ final class NettyTransport implements Transport, Directory {
             local.requests().close();
         });
         listener.closeAll();
-        files.close();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerHandler;
@@ -257,6 +259,16 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
                     case 99 -> new KvHash.FutureRevision();
                     default -> new KvHash.Value(-2, 5, revision, 17);
                 });
+    }
+
+    @Override
+    public CompletionStage<Optional<RepairReport>> repairReport() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<Void> sendDatabase(long to) {
+        return CompletableFuture.failedFuture(new IllegalStateException("no database"));
     }
 
     @Override

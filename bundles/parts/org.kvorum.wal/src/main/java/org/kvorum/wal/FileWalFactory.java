@@ -13,6 +13,7 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalFactory;
@@ -177,11 +178,11 @@ public final class FileWalFactory implements WalFactory {
                 .filter(record -> record.index() == start.index())
                 .toList();
         if (records.isEmpty()) {
-            throw new WalException("the log in " + directory + " has no snapshot record for index " + start.index()
+            throw new DamagedLogException("the log in " + directory + " has no snapshot record for index " + start.index()
                     + ": " + LogReader.REMEDY);
         }
         if (records.stream().anyMatch(record -> record.term() != start.term())) {
-            throw new WalException("the log in " + directory + " has the snapshot at index " + start.index()
+            throw new DamagedLogException("the log in " + directory + " has the snapshot at index " + start.index()
                     + " with another term than " + start.term() + ": " + LogReader.REMEDY);
         }
     }

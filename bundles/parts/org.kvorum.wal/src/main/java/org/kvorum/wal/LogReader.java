@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
+import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.bytes.Bytes;
 
@@ -201,7 +202,7 @@ final class LogReader implements Closeable {
 
     /** Returns the exception for a record that is complete but invalid. */
     WalException damaged(String what) {
-        return new WalException(
+        return new DamagedLogException(
                 "log file " + path() + " is damaged at offset " + recordStart + ": " + what + "; " + REMEDY);
     }
 

@@ -4,6 +4,7 @@ package org.kvorum.embed;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,7 @@ import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.rpc.ClientEdgeFactory;
@@ -40,13 +42,13 @@ public final class KvorumServer implements AutoCloseable {
     private final MemberSettings settings;
     private final ServiceLoaderParts parts;
     private final EventLoop loop;
-    private final StartedMember started;
     private final CompletableFuture<KvorumServer> ready = new CompletableFuture<>();
 
     /** Completes when the server is closed. */
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
     private final Object lock = new Object();
+    private volatile StartedMember started;
     private volatile @Nullable Edge edge;
     private volatile @Nullable Member member;
     private boolean ended;
@@ -121,12 +123,33 @@ public final class KvorumServer implements AutoCloseable {
                 .thenCompose(Member::joined)
                 .thenRunAsync(() -> {}, loop)
                 .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        ready.completeExceptionally(KvorumException.of(Futures.unwrap(failure)));
-                    } else {
+                    if (failure == null) {
                         ready.complete(this);
+                    } else if (!(Futures.unwrap(failure) instanceof CancellationException)
+                            && !ready.completeExceptionally(KvorumException.of(Futures.unwrap(failure)))
+                            && !over.isDone()) {
+                        failed(Futures.unwrap(failure));
                     }
                 });
+    }
+
+    /** Starts the member again, for its repair. */
+    private void restart() {
+        Edge closing;
+        synchronized (lock) {
+            closing = edge;
+            edge = null;
+            member = null;
+        }
+        if (closing != null) {
+            closing.close();
+        }
+        synchronized (lock) {
+            if (!ended) {
+                started = started.restart();
+                serveWhenReady();
+            }
+        }
     }
 
     private Member serve(Member running) {
@@ -257,6 +280,10 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     private void failed(Throwable cause) {
+        if (cause instanceof RestartException) {
+            loop.execute(this::restart);
+            return;
+        }
         LOG.atError().addKeyValue("name", name()).setCause(cause).log("member is broken and stops");
         ready.completeExceptionally(KvorumException.of(cause));
         new Thread(() -> config.onFailure().accept(cause), "kvorum-failure").start();

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
 import org.slf4j.Logger;
@@ -102,9 +103,12 @@ public final class CorruptionChecks {
             }
         }
         if (!different.isEmpty()) {
-            throw new StartException(hex(own.id()) + " found data inconsistency with peers: at revision "
-                    + local.hashRevision() + ", its keys differ from those of " + String.join(", ", different)
-                    + "; if only this member differs, remove it from the cluster and add it anew");
+            var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
+                    + ", its keys differ from those of " + String.join(", ", different)
+                    + "; if only this member differs, remove it from the cluster and add it anew";
+            throw membership.members().size() / 2 < different.size()
+                    ? new StartException(Damage.Part.STORE, message)
+                    : new StartException(message);
         }
         LOG.atInfo()
                 .addKeyValue("local-member-id", hex(own.id()))

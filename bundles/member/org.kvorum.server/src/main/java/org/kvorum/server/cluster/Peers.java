@@ -207,6 +207,11 @@ public final class Peers {
                 .count();
     }
 
+    /** Returns the ids of the other members that are connected. */
+    Stream<Long> connected() {
+        return membership.members().stream().map(MemberInfo::id).filter(id -> activeSinceNanos(id).isPresent());
+    }
+
     private Stream<MemberInfo> voters() {
         return membership.members().stream().filter(member -> !member.learner());
     }

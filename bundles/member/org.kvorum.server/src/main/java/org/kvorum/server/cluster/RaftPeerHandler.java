@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param failure called with the reason if the member must stop
  */
 public record RaftPeerHandler(
-        ConsensusLoop consensus, Membership membership, ReceivedDatabases received, Consumer<Throwable> failure, FailPoints failPoints)
+        ConsensusLoop consensus, Membership membership, ReceivedDatabases received, LivingMembers living, Consumer<Throwable> failure, FailPoints failPoints)
         implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPeerHandler.class);
 
@@ -36,7 +36,7 @@ public record RaftPeerHandler(
         }
         if (message instanceof Message.Propose forwarded) {
             var readable = forwarded.entries().stream()
-                    .filter(entry -> isReadable(entry, forwarded.from()))
+                    .filter(entry -> isReadable(entry, forwarded.from()) && !living.isEndangeredBy(entry))
                     .toList();
             return readable.isEmpty()
                     || consensus.receive(new Message.Propose(forwarded.to(), forwarded.from(), readable));

@@ -74,7 +74,7 @@ public record Reconfiguration(
     }
 
     /** Makes a learner a voter. The caller has checked that it has caught up. */
-    CompletableFuture<MemberChange> promote(long id) {
+    public CompletableFuture<MemberChange> promote(long id) {
         return unless(guard.againstPromotion(), () -> changes.promotion(ids.next(), id));
     }
 

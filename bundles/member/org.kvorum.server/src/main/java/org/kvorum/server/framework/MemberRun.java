@@ -19,8 +19,10 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.telemetry.Metrics;
@@ -71,8 +73,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private final Object stopping = new Object();
 
     private final Object lock = new Object();
-    private MemberSettings config;
-    private @Nullable TrackedDiscovery search;
+    private volatile MemberSettings config;
+    private volatile @Nullable TrackedDiscovery search;
     /** The engine of the last start. */
     private String inUse = "";
 
@@ -134,7 +136,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     void reconfigure(MemberSettings next) {
         synchronized (lock) {
             config = next;
-            running().ifPresent(member -> member.reconfigure(next));
+            if (started != null) {
+                started.reconfigure(next);
+            }
         }
     }
 
@@ -154,15 +158,38 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             if (started == null && !refused && !closing && isWanted(engine)) {
                 inUse = engine.name();
                 var complete = Parts.of(parts, engine, this::engines, metrics, () -> tracer);
-                var start = MemberStart.begin(complete, config, this::discover, this::broken);
-                started = start;
-                var unused = start.ready().whenComplete((member, failure) -> {
-                    if (failure == null) {
-                        watchdog.execute(() -> register(start, member));
-                    } else {
-                        notStarted(Futures.unwrap(failure));
+                follow(MemberStart.begin(
+                        complete, config, this::discover, () -> parts.part(RepairFactory.class), this::broken));
+            }
+        }
+    }
+
+    /** Registers the member when it is ready. Called under {@code lock}. */
+    private void follow(MemberStart start) {
+        started = start;
+        var unused = start.ready().whenComplete((member, failure) -> {
+            if (failure == null) {
+                watchdog.execute(() -> register(start, member));
+            } else {
+                notStarted(Futures.unwrap(failure));
+            }
+        });
+    }
+
+    /** Starts the member again, for its repair, unless it was stopped meanwhile. */
+    private void restart() {
+        synchronized (stopping) {
+            MemberStart old;
+            synchronized (lock) {
+                old = started;
+            }
+            if (old != null) {
+                stop();
+                synchronized (lock) {
+                    if (started == null && !closing) {
+                        follow(old.restart());
                     }
-                });
+                }
             }
         }
     }
@@ -208,7 +235,6 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         context.ungetService(reference);
     }
 
-    /** Called under {@code lock}. */
     private CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
         var searching = new TrackedDiscovery(context, request);
         search = searching;
@@ -257,7 +283,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private void reportMissing() {
         var installed = engines().stream().map(StorageEngine::name).sorted().toList();
         synchronized (lock) {
-            if (search != null && !search.hasBegun()) {
+            var searching = search;
+            if (searching != null && !searching.hasBegun()) {
                 LOG.atWarn()
                         .addKeyValue("discovery-mode", TrackedDiscovery.mode(config))
                         .log("waiting for a bundle that brings the discovery mode");
@@ -268,6 +295,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     private void broken(Throwable cause) {
+        if (cause instanceof RestartException) {
+            watchdog.execute(this::restart);
+            return;
+        }
         if (cause instanceof RemovedException) {
             removed = true;
             logRemoval();

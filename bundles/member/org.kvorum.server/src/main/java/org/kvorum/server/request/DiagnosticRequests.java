@@ -12,10 +12,12 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Method;
+import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.policy.Policy;
+import org.kvorum.api.repair.Repair;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
@@ -34,7 +36,8 @@ public record DiagnosticRequests(
         Peers peers,
         ConsensusLoop consensus,
         Policy policy,
-        SpaceWatch spaceWatch)
+        SpaceWatch spaceWatch,
+        @Nullable Repair repair)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
@@ -63,6 +66,11 @@ public record DiagnosticRequests(
                                 Stream.of(reporter.status()),
                                 answers.stream().flatMap(answer -> answer.join().stream()))
                         .toList());
+    }
+
+    @Override
+    public RepairStatus repairs() {
+        return repair == null ? RepairStatus.DISABLED : repair.status();
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.server.request;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.env.FailPoint;
@@ -10,6 +11,7 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Method;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.LeaseReply;
@@ -21,6 +23,7 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.Promotion;
 import org.kvorum.server.lease.LeaderLeases;
+import org.kvorum.server.repair.RepairAnswers;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
 
@@ -32,7 +35,8 @@ public record PeerRequests(
         Admission admission,
         ReadBarrier barrier,
         LeaderLeases leases,
-        Promotion promotion)
+        Promotion promotion,
+        RepairAnswers repairs)
         implements PeerService {
     @Override
     public List<MemberInfo> members() {
@@ -87,6 +91,16 @@ public record PeerRequests(
     @Override
     public CompletionStage<KvHash> hashKv(long revision) {
         return runtime.offload(() -> state.store().hashKv(revision));
+    }
+
+    @Override
+    public CompletionStage<Optional<RepairReport>> repairReport() {
+        return repairs.report();
+    }
+
+    @Override
+    public CompletionStage<Void> sendDatabase(long to) {
+        return repairs.sendDatabase(to);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberFault;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ public final class Watchdog {
 
     private final AtomicInteger loops = new AtomicInteger();
     private final AtomicReference<@Nullable MemberFault> damage = new AtomicReference<>();
+    private volatile @Nullable Damage lost;
     private volatile @Nullable MemberFault stall;
     private volatile boolean stopped;
 
@@ -131,12 +133,22 @@ public final class Watchdog {
 
     /** Records that the stored data is damaged. This lasts until the member stops. */
     public void damaged(RuntimeException cause) {
+        var next = Damages.of(cause).orElseGet(() -> Damages.in(Damage.Part.STORE, cause));
+        // Damage of the log needs the larger repair.
+        if (lost == null || next.part() == Damage.Part.LOG) {
+            lost = next;
+        }
         if (damage.compareAndSet(null, new MemberFault(true, String.valueOf(cause.getMessage())))) {
             LOG.atError()
                     .setCause(cause)
                     .addKeyValue("hint", "replace this member, or restore a backup: see docs/operate/cluster.md")
                     .log("the data of this member is damaged; it fails its health checks and gives up the leadership");
         }
+    }
+
+    /** Returns what a repair must replace. */
+    public Optional<Damage> damage() {
+        return Optional.ofNullable(lost);
     }
 
     public boolean isDamaged() {

@@ -6,12 +6,15 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
@@ -38,7 +41,8 @@ import org.kvorum.text.FileFailure;
  * files are deleted again. All changes wait for {@link MemberData#accept}.
  */
 public final class Bootstrap {
-    private static final String LOCK_FILE = "lock";
+    /** The file that the process locks, in the member's own directory. */
+    public static final String LOCK_FILE = "lock";
 
     private final Parts parts;
     private final TrackingEnvironment resources;
@@ -70,10 +74,11 @@ public final class Bootstrap {
     /**
      * Opens the log and the store.
      *
+     * @param recovered who a member without a log is; {@code null} to learn it from the flags, as etcd does
      * @throws StartException if that fails; after the tracked resources are closed, the caller may start again with
      *     corrected settings
      */
-    public MemberData open() {
+    public MemberData open(@Nullable Recovered recovered) {
         resources.undoBy(() -> {
             if (!runtime.lifecycle().isParticipating()) {
                 created.delete();
@@ -88,7 +93,7 @@ public final class Bootstrap {
             var lock = lock();
             var choice = new EngineChoice(parts, options);
             engine = choice.engine();
-            return parts.wals().exists(disk, options.wal()) ? restart(lock, choice) : firstStart(lock, choice);
+            return parts.wals().exists(disk, options.wal()) ? restart(lock, choice) : firstStart(lock, choice, recovered);
         } catch (IOException e) {
             throw refusal(e);
         }
@@ -205,21 +210,20 @@ public final class Bootstrap {
 
     // ------------------------------------------------------------ a first start
 
-    private MemberData firstStart(AutoCloseable lock, EngineChoice choice) throws IOException {
-        var initial = new InitialMembers(parts, options);
+    private MemberData firstStart(AutoCloseable lock, EngineChoice choice, @Nullable Recovered recovered) throws IOException {
         choice.recordNew(created);
-        var place = initial.resolve();
-        var founding = place.founding();
         var files = stateFiles();
         var before = files.stores().paths();
         var newest = files.stores().openNewest();
         var backend = openBackend(newest.store(), files.stores(), before);
         if (backend.consistentIndex() != 0) {
-            throw new StartException("data directory " + options.dataDirectory() + " holds a store of the "
+            throw new StartException(Damage.Part.LOG, "data directory " + options.dataDirectory() + " holds a store of the "
                     + engine.name() + " engine up to log index " + backend.consistentIndex()
                     + ", but there is no write-ahead log in " + options.wal().walDirectory()
                     + ": correct --wal-dir, restore the log, or move the data directory away to start anew");
         }
+        var place = InitialMembers.place(parts, options, recovered);
+        var founding = place.founding();
         var membership = membership(backend);
         created.createDirectories(options.wal().walDirectory());
         var wal = resources.track(parts.wals()

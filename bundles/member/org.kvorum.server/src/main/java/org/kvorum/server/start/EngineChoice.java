@@ -2,6 +2,7 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StorageEngine;
@@ -35,6 +36,9 @@ final class EngineChoice {
         this.parts = parts;
         this.options = options;
         this.record = new EngineRecord(parts.environment().disk(), options.ownDirectory());
+        if (record.needsRepair(options.config())) {
+            throw new StartException(Damage.Part.STORE, record.path() + " names no storage engine that has a store");
+        }
         this.recorded = record.read().isPresent();
         var name = record.engineOfData();
         this.ofEtcd = recorded

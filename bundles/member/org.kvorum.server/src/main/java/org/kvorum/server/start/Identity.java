@@ -20,7 +20,7 @@ public record Identity(long memberId, long clusterId) {
                 .toBytes();
     }
 
-    static Identity decode(Bytes metadata) {
+    public static Identity decode(Bytes metadata) {
         long memberId = 0;
         long clusterId = 0;
         var in = new WireReader(metadata);

@@ -5,16 +5,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.Recovered;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Founding;
+import org.kvorum.raft.HardState;
 import org.kvorum.server.settings.ServerSettings;
 
 /** Finds the cluster of a member without a log, from the flags and from the other members. */
-final class InitialMembers {
+public final class InitialMembers {
     private final Parts parts;
     private final ServerSettings options;
     private final InitialCluster cluster;
@@ -29,23 +32,52 @@ final class InitialMembers {
     record Result(long memberId, long clusterId, Founding founding, List<MemberInfo> remotes) {}
 
     /** Reads the flags; throws {@link StartException} if they contradict each other. */
-    InitialMembers(Parts parts, ServerSettings options) {
+    private InitialMembers(Parts parts, ServerSettings options) {
         this.parts = parts;
         this.options = options;
         this.cluster = initialCluster();
         this.own = ownMember();
     }
 
-    /** Asks the other members; blocks. Throws {@link StartException} if this member must not start. */
-    Result resolve() throws IOException {
-        return options.get(Setting.INITIAL_CLUSTER_STATE).equals("new") ? found() : join();
+    /** Returns the founders in the settings; throws {@link StartException} if this member is not one of them. */
+    public static InitialCluster founders(Parts parts, ServerSettings options) {
+        return new InitialMembers(parts, options).cluster;
     }
 
-    private Result found() throws IOException {
-        refuseIfBootstrapped();
+    /**
+     * Returns the place of this member. Blocks.
+     *
+     * @param recovered what the repair has found out; {@code null} to ask the other members as etcd does
+     * @throws StartException if this member must not start
+     */
+    static Result place(Parts parts, ServerSettings options, @Nullable Recovered recovered) throws IOException {
+        if (recovered instanceof Recovered.Join join) {
+            return new Result(join.memberId(), join.clusterId(), Founding.NONE, join.members());
+        }
+        if (recovered instanceof Recovered.Restart) {
+            throw new NoDataException();
+        }
+        var initial = new InitialMembers(parts, options);
+        if (recovered instanceof Recovered.Found found) {
+            return initial.found(found.term());
+        }
+        if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
+            return initial.join();
+        }
+        initial.refuseIfBootstrapped();
+        return initial.found(0);
+    }
+
+    /** Returns the place of a founder that does not vote up to the term. */
+    private Result found(long term) {
         var founders = new ArrayList<ConfChange>();
         cluster.members().forEach(member -> founders.add(parts.memberships().bootstrapChange(member)));
-        return new Result(own.id(), cluster.clusterId(), Founding.of(founders), List.of());
+        var founding = Founding.of(founders);
+        var state = founding.hardState();
+        if (state.term() < term) {
+            founding = new Founding(founding.entries(), new HardState(term, own.id(), state.commit()));
+        }
+        return new Result(own.id(), cluster.clusterId(), founding, List.of());
     }
 
     /** Refuses to start a member that has lost its data under its old id: it could vote twice in the same term. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
@@ -9,6 +10,8 @@ import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.BackendFactory;
@@ -16,9 +19,11 @@ import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
+import org.kvorum.server.settings.ServerSettings;
 
 /**
  * The parts that a member is assembled from.
@@ -80,6 +85,19 @@ public record Parts(
                 metrics,
                 engines,
                 tracer);
+    }
+
+    /**
+     * Listens at the peer URLs.
+     *
+     * @throws StartException if that fails
+     */
+    public PeerListener listen(ServerSettings options) {
+        try {
+            return transports.securedBy(options.config()).listen(options.get(Setting.LISTEN_PEER_URLS), environment);
+        } catch (IOException e) {
+            throw new StartException("cannot listen at --listen-peer-urls: " + e.getMessage(), e);
+        }
     }
 
     /** Returns these parts with one of them replaced: the one whose type the argument has. */

@@ -3,6 +3,7 @@ package org.kvorum.server.start;
 
 import java.io.IOException;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalFactory;
@@ -43,7 +44,7 @@ final class RecoveredLog {
         this.content = wals.open(disk, options, start);
         resources.track(content.wal());
         if (last() < content.hardState().commit()) {
-            throw new StartException(name() + " says that it is committed up to log index "
+            throw new StartException(Damage.Part.LOG, name() + " says that it is committed up to log index "
                     + content.hardState().commit() + " but ends at " + last() + "; restore the missing segments, or "
                     + REMEDY);
         }
@@ -66,7 +67,7 @@ final class RecoveredLog {
      */
     void continueFrom(long applied, String store) throws IOException {
         if (last() < applied) {
-            throw new StartException(store + " has applied log index " + applied + " but " + name() + " ends at "
+            throw new StartException(Damage.Part.LOG, store + " has applied log index " + applied + " but " + name() + " ends at "
                     + last() + "; restore the missing segments, or " + REMEDY);
         }
         if (start.index() <= applied) {
@@ -82,13 +83,15 @@ final class RecoveredLog {
             start = wals.newestSnapshot(disk, options, applied).orElse(WalSnapshot.START);
             content = wals.open(disk, options, start);
         } catch (WalException e) {
-            throw new StartException(refusal, e);
+            var refused = new StartException(Damage.Part.STORE, refusal);
+            refused.initCause(e);
+            throw refused;
         }
         resources.track(content.wal());
         if (!content.snapshots().stream()
                 .filter(record -> applied < record.index() && record.index() <= newest.index())
                 .allMatch(this::isMadeFromEntries)) {
-            throw new StartException(refusal);
+            throw new StartException(Damage.Part.STORE, refusal);
         }
         LOG.atWarn()
                 .addKeyValue("applied-index", applied)
@@ -111,7 +114,7 @@ final class RecoveredLog {
      */
     void requireEntry(long index, long term) {
         if (term != 0 && term != termAt(index)) {
-            throw new StartException("the store has applied log index " + index + " of term " + term
+            throw new StartException(Damage.Part.LOG, "the store has applied log index " + index + " of term " + term
                     + ", but that entry has term " + termAt(index) + " in " + name()
                     + ", so they do not belong together; put back the store that this member has used last, or "
                     + REMEDY);
@@ -127,7 +130,7 @@ final class RecoveredLog {
             return Bytes.EMPTY;
         }
         var snapshot = wals.readSnapshot(disk, options, start)
-                .orElseThrow(() -> new StartException("the snapshot file of log index " + start.index()
+                .orElseThrow(() -> new StartException(Damage.Part.STORE, "the snapshot file of log index " + start.index()
                         + " is missing in " + options.snapDirectory()
                         + ", and up to etcd 3.5 only that file has the true members; restore it, or " + REMEDY));
         start = new WalSnapshot(start.index(), start.term(), snapshot.confState());

@@ -72,7 +72,8 @@ public final class EngineRecord {
     public static String engineOf(Disk disk, MemberSettings settings) {
         var record = new EngineRecord(disk, new ServerSettings(settings).ownDirectory());
         try {
-            return record.engineOfData().orElse(settings.get(Setting.STORAGE_ENGINE));
+            var configured = settings.get(Setting.STORAGE_ENGINE);
+            return record.needsRepair(settings) ? configured : record.engineOfData().orElse(configured);
         } catch (IOException e) {
             throw new StartException(
                     "cannot open --data-dir " + settings.get(Setting.DATA_DIR) + ": " + FileFailure.text(e), e);
@@ -111,6 +112,19 @@ public final class EngineRecord {
                             + " lies in, but is empty; write the name into it");
         }
         return Optional.of(name);
+    }
+
+    /**
+     * Returns whether the member has {@code --auto-repair}, and the file is damaged: it names no engine that could hold
+     * the data. The file has no checksum, so that a person can write it.
+     */
+    public boolean needsRepair(MemberSettings settings) throws IOException {
+        if (!settings.get(Setting.AUTO_REPAIR) || !disk.exists(path())) {
+            return false;
+        }
+        var name = words()[0];
+        return !List.of(settings.get(Setting.STORAGE_ENGINE), ENGINE_OF_ETCD, "memory").contains(name)
+                && disk.list(directory).stream().noneMatch(store -> EngineStores.isOf(name, store));
     }
 
     private String[] words() throws IOException {

@@ -249,6 +249,11 @@ public final class EngineStores {
 
     /** Deletes a file, or a directory with all its contents. */
     public void deleteWhole(Path path) throws IOException {
+        deleteWhole(disk, path);
+    }
+
+    /** Deletes a file, or a directory with all its contents. */
+    public static void deleteWhole(Disk disk, Path path) throws IOException {
         List<String> children;
         try {
             children = disk.list(path);
@@ -256,7 +261,7 @@ public final class EngineStores {
             children = List.of();
         }
         for (var child : children) {
-            deleteWhole(path.resolve(child));
+            deleteWhole(disk, path.resolve(child));
         }
         disk.delete(path);
     }

@@ -86,7 +86,8 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         return directory.resolve(name(index));
     }
 
-    private static String name(long index) {
+    /** Returns the name of the file for a log index. */
+    public static String name(long index) {
         return HexFormat.of().toHexDigits(index) + SUFFIX;
     }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.kvorum.api.env.EventLoop;
@@ -38,6 +39,9 @@ public final class SnapshotSender {
     /** For each transfer, by its number: the index after which the receiver needs entries. Guarded by itself. */
     private final Map<Long, Long> kept = new HashMap<>();
 
+    /** The running transfers that members have requested, by the receiver. Guarded by {@link #kept}. */
+    private final Map<Long, CompletableFuture<Void>> requested = new HashMap<>();
+
     private long transfers;
     private int active;
 
@@ -56,36 +60,60 @@ public final class SnapshotSender {
 
     /** Starts a transfer for the message; any thread. */
     public void send(Message.InstallSnapshot message) {
+        send(message, new CompletableFuture<>());
+    }
+
+    /**
+     * Starts a transfer that a member has requested, unless one is running; any thread. Completes when it is over, with
+     * or without success.
+     */
+    public CompletableFuture<Void> sendOnRequest(long to, long from, long term) {
+        var ended = new CompletableFuture<Void>();
+        synchronized (kept) {
+            requested.values().removeIf(CompletableFuture::isDone);
+            var running = requested.putIfAbsent(to, ended);
+            if (running != null) {
+                return running;
+            }
+        }
+        send(new Message.InstallSnapshot(to, from, term, Snapshot.EMPTY), ended);
+        return ended;
+    }
+
+    private void send(Message.InstallSnapshot message, CompletableFuture<Void> ended) {
         long number;
         synchronized (kept) {
             if (TRANSFERS_MAX <= active) {
                 failed.accept(message.to());
+                ended.complete(null);
                 return;
             }
             active++;
             number = ++transfers;
             kept.put(number, message.snapshot().index());
         }
-        var unused = images.take().whenComplete((taken, error) -> {
+        var unused = ended.thenRun(() -> over(number));
+        unused = images.take().handle((taken, error) -> {
             if (error != null) {
                 LOG.atWarn()
                         .addKeyValue("to", Long.toHexString(message.to()))
                         .setCause(error)
                         .log("failed to make an image of the database");
-                over(number);
+                ended.complete(null);
                 failed.accept(message.to());
             } else if (taken.at().index() < message.snapshot().index()) {
                 // This member is behind that index itself, because it is installing a snapshot.
                 taken.image().close();
-                over(number);
+                ended.complete(null);
                 failed.accept(message.to());
             } else {
-                send(message, taken, number);
+                send(message, taken, ended);
             }
+            return null;
         });
     }
 
-    private void send(Message.InstallSnapshot message, DatabaseImages.Image taken, long number) {
+    private void send(Message.InstallSnapshot message, DatabaseImages.Image taken, CompletableFuture<Void> ended) {
         var snapshot = new Snapshot(taken.at().index(), taken.at().term(), taken.confState(), taken.legacyStore());
         LOG.atInfo()
                 .addKeyValue("snapshot-index", snapshot.index())
@@ -96,7 +124,7 @@ public final class SnapshotSender {
                 .get()
                 .sendSnapshot(
                         new Message.InstallSnapshot(message.to(), message.from(), message.term(), snapshot),
-                        new Source(taken.image(), () -> over(number)));
+                        new Source(taken.image(), () -> ended.complete(null)));
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.RealParts;
 import org.kvorum.server.start.Parts;
 import org.kvorum.storage.memory.MemoryEngine;
@@ -29,6 +30,7 @@ final class MembersTest {
                 parts.memberships(),
                 parts.auths(),
                 parts.policies(),
+                new AutoRepairFactory(),
                 parts.transports(),
                 parts.databases());
         members.begin();

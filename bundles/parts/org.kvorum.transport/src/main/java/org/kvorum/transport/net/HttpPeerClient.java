@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -21,13 +22,17 @@ import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
+import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.Defects;
 
 /** Sends requests to peers over HTTP/1.1. */
@@ -155,6 +160,45 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
+    public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
+        return ask(urls, timeout, () -> get(RepairMessage.PATH), reply -> {
+            if (reply.status() == 404) {
+                return Optional.empty();
+            }
+            expectOk(reply);
+            return Optional.of(RepairMessage.read(JsonParser.parseString(reply.text()).getAsJsonObject()));
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout) {
+        return tell(urls, timeout, () -> post(RepairMessage.DATABASE_PATH + Long.toHexString(to), Bytes.EMPTY));
+    }
+
+    @Override
+    public CompletionStage<Void> propose(
+            List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout) {
+        return tell(urls, timeout, () -> {
+            var post = post("/raft", RaftCodec.encode(proposal));
+            new PeerHeaders(sender).stamp(post.headers());
+            // The receiver must not take the sender for a peer.
+            post.headers().remove(PeerHeaders.PEER_URLS);
+            return post;
+        });
+    }
+
+    /** Sends a request whose answer has no content. */
+    private CompletionStage<Void> tell(List<String> urls, Duration timeout, Supplier<FullHttpRequest> request) {
+        return ask(urls, timeout, request, reply -> {
+                    if (reply.status() != 204) {
+                        throw nonsense(reply);
+                    }
+                    return true;
+                })
+                .thenAccept(taken -> {});
+    }
+
+    @Override
     public void close() {
         close.run();
     }
@@ -244,8 +288,12 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     private static List<MemberInfo> readMembers(HttpReply reply) {
+        return readMembers(JsonParser.parseString(reply.text()));
+    }
+
+    static List<MemberInfo> readMembers(JsonElement array) {
         List<MemberInfo> members = new ArrayList<>();
-        for (var element : JsonParser.parseString(reply.text()).getAsJsonArray()) {
+        for (var element : array.getAsJsonArray()) {
             var json = element.getAsJsonObject();
             members.add(new MemberInfo(
                     Long.parseUnsignedLong(text(json, "id")),

@@ -11,11 +11,14 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
+import org.kvorum.api.transport.IdleHandler;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.sockets.Admission;
 import org.kvorum.sockets.FailedWrites;
@@ -41,6 +44,7 @@ public final class PeerPort implements AutoCloseable {
     private final List<Path> socketFiles = new ArrayList<>();
     private final ChannelGroup connections;
     private boolean secure;
+    private volatile @Nullable IdleEndpoints idle;
 
     /** Selects the receiver of each request's body. */
     private volatile Function<Exchange, RequestBody> router = PeerPort::refuse;
@@ -90,7 +94,19 @@ public final class PeerPort implements AutoCloseable {
         router = new Router(new RaftEndpoints(local, directory), new QuestionEndpoints(local, service))::open;
     }
 
-    private static RequestBody refuse(Exchange exchange) {
+    /** Answers for a member that waits for its repair, from now on. */
+    public void idle(IdleHandler handler) {
+        var endpoints = new IdleEndpoints(loop, handler);
+        idle = endpoints;
+        router = endpoints::open;
+    }
+
+    /** Lets the idle member receive snapshots. */
+    public void receiveSnapshots(Local local, Directory directory) {
+        Objects.requireNonNull(idle, "the port is not idle").receiveSnapshots(new RaftEndpoints(local, directory));
+    }
+
+    static RequestBody refuse(Exchange exchange) {
         Runnable answer = () -> exchange.answer(HttpAnswers.text(503, "the member is starting; try again"));
         return new GatheredBody(0, body -> answer.run(), answer);
     }

@@ -17,8 +17,10 @@ import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.sockets.Defects;
+import org.kvorum.transport.net.JsonAnswers;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
+import org.kvorum.transport.net.RepairMessage;
 import org.kvorum.transport.net.StatusMessage;
 import org.kvorum.transport.peer.Local;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ final class QuestionEndpoints {
             case "/members" -> get(exchange, this::members);
             case "/version" -> get(exchange, this::version);
             case StatusMessage.PATH -> get(exchange, this::status);
+            case RepairMessage.PATH -> get(exchange, this::repair);
             case "/downgrade/enabled" -> get(exchange, this::downgrade);
             case "/members/hashkv" -> get(exchange, asked -> hash(asked, body));
             case "/leases" -> post(exchange, body, this::renew);
@@ -57,6 +60,8 @@ final class QuestionEndpoints {
             default -> {
                 if (path.startsWith(PROMOTE)) {
                     promote(exchange, path.substring(PROMOTE.length()));
+                } else if (path.startsWith(RepairMessage.DATABASE_PATH)) {
+                    post(exchange, body, this::database);
                 } else {
                     exchange.answer(HttpAnswers.notFound());
                 }
@@ -79,6 +84,25 @@ final class QuestionEndpoints {
 
     private void status(Exchange exchange) {
         exchange.answer(withCluster(json(StatusMessage.write(service.status()))));
+    }
+
+    private void repair(Exchange exchange) {
+        later(
+                exchange,
+                service.repairReport(),
+                report -> report.map(known -> json(RepairMessage.write(known))).orElseGet(HttpAnswers::notFound),
+                HttpAnswers.internalError());
+    }
+
+    private void database(Exchange exchange, Bytes body) {
+        PeerHeaders.id(exchange.path().substring(RepairMessage.DATABASE_PATH.length()))
+                .ifPresentOrElse(
+                        to -> later(
+                                exchange,
+                                service.sendDatabase(to),
+                                sent -> HttpAnswers.noContent(),
+                                HttpAnswers.internalError()),
+                        () -> exchange.answer(HttpAnswers.notFound()));
     }
 
     private void downgrade(Exchange exchange) {
@@ -193,7 +217,7 @@ final class QuestionEndpoints {
         return HttpAnswers.text(404, "member " + decimal + " not found in cluster");
     }
 
-    private static FullHttpResponse json(String text) {
+    static FullHttpResponse json(String text) {
         return HttpAnswers.of(200, JSON, Bytes.utf8(text));
     }
 

@@ -39,6 +39,9 @@ public interface Membership {
     /** Returns whether the member with this id was removed; a removed id is never used again. */
     boolean isRemoved(long id);
 
+    /** Returns the members that have left by a {@link MembershipFactory#vacancy}, and whose address no member has. */
+    List<MemberInfo> vacancies();
+
     /** Returns the cluster version as in {@code 3.7.0}, empty while undecided. */
     String clusterVersion();
 

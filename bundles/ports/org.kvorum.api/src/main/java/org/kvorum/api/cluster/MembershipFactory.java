@@ -38,6 +38,15 @@ public interface MembershipFactory {
      */
     ConfChange addition(long requestId, List<String> peerUrls, boolean learner, long unixSeconds);
 
+    /** Returns the configuration change that adds a member with a given id at run time. */
+    ConfChange addition(long requestId, MemberInfo member);
+
+    /**
+     * Returns the configuration change that removes a member which is to be replaced. For etcd it is a plain removal;
+     * members of Kvorum remember its address until a member has it again.
+     */
+    ConfChange vacancy(long id);
+
     /** Returns the configuration change that makes a learner a voter. */
     ConfChange promotion(long requestId, long id);
 

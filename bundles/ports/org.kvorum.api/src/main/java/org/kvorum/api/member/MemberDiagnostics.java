@@ -30,6 +30,9 @@ public interface MemberDiagnostics {
      */
     CompletableFuture<List<MemberStatus>> statuses();
 
+    /** Returns what this member knows about the repairs in the cluster. */
+    RepairStatus repairs();
+
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();
 

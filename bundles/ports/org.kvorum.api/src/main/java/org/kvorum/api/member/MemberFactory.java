@@ -14,7 +14,7 @@ public interface MemberFactory {
      *
      * @param parts the parts of the member; used only during this call
      * @param failure called once if the member fails after its start or is removed from its cluster. It no longer
-     *     serves then: close it, but not on the calling thread
+     *     serves then: close it, or restart it after a {@link RestartException}, but not on the calling thread
      * @return the member. Close it even if it could not start; its future has the reason
      */
     StartedMember start(MemberSettings settings, PartSource parts, Consumer<Throwable> failure);

@@ -460,6 +460,18 @@ public final class Setting<T> {
             "Serve the console in the browser (/console on the client port) also to other machines.");
     public static final Setting<Boolean> AUTO_PROMOTE_LEARNERS =
             bool(KVORUM, "auto-promote-learners", false, "Give learners their vote as soon as they have caught up.");
+    public static final Setting<Boolean> AUTO_REPAIR = bool(
+            KVORUM,
+            "auto-repair",
+            false,
+            "Repair this member while a majority of the others is healthy: damaged or lost data, space, a slow leader."
+                    + " A new cluster then waits for all its founders.");
+    public static final Setting<String> MEMBERS_FILE = text(
+            KVORUM,
+            "members-file",
+            "",
+            "With --auto-repair: a file with the members that the cluster should have, in the form of"
+                    + " --initial-cluster. Listed members join by themselves; others are removed when they have stopped.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
             KVORUM,
             "max-cluster-version",

@@ -22,6 +22,12 @@ public interface StartedMember extends AutoCloseable {
      */
     void handOver();
 
+    /**
+     * Closes this member, and starts it again with its repair. For the owner of a member that has failed with a
+     * {@link RestartException}. Blocks like {@link MemberFactory#start}.
+     */
+    StartedMember restart();
+
     /** Transfers leadership if this member leads, stops, and closes all files. Blocks until that is done. */
     @Override
     void close();

@@ -3,10 +3,13 @@ package org.kvorum.api.transport;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -39,6 +42,24 @@ public interface PeerClient extends AutoCloseable {
 
     /** Requests whether a downgrade is running ({@code GET /downgrade/enabled}). */
     CompletionStage<Boolean> downgradeEnabled(List<String> urls, Duration timeout);
+
+    /**
+     * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/repair}); empty if the member
+     * answers that it has none.
+     */
+    CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout);
+
+    /**
+     * Asks a member with {@code --auto-repair} to send its database to another one ({@code POST /kvorum/database}).
+     * Completes when the transfer is over. The database goes to the address in the member list, not to the caller.
+     */
+    CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
+
+    /**
+     * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the member
+     * has taken it; it may still be lost.
+     */
+    CompletionStage<Void> propose(List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout);
 
     /** Closes its connections. */
     @Override

@@ -4,6 +4,7 @@ package org.kvorum.api.transport;
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -19,6 +20,16 @@ public interface PeerListener extends AutoCloseable {
      * @param service answers the requests of other members
      */
     Transport open(TransportOptions options, PeerHandler handler, PeerService service);
+
+    /** Tells the handler who calls, and answers with its report, until a transport is started. */
+    void idle(IdleHandler handler);
+
+    /**
+     * Receives databases while the member is {@linkplain #idle idle}, but no other message of the consensus.
+     *
+     * @param received called on a loop of the transport when a file is durable in the snap directory
+     */
+    void receiveDatabases(TransportOptions options, Consumer<Message.InstallSnapshot> received);
 
     /**
      * Starts the loop that will handle the messages of peers. By default it has a thread of its own. A transport may

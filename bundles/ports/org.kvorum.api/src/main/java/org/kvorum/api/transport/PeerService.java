@@ -2,10 +2,12 @@
 package org.kvorum.api.transport;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -41,4 +43,10 @@ public interface PeerService {
 
     /** Returns whether a downgrade is running, read linearizably. */
     CompletionStage<Boolean> downgradeEnabled();
+
+    /** Returns the report of this member; empty without {@code --auto-repair}. */
+    CompletionStage<Optional<RepairReport>> repairReport();
+
+    /** Sends the database to a member that says that it needs it. Completes when the transfer is over. */
+    CompletionStage<Void> sendDatabase(long to);
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.Serial;
 
 /** A log cannot be used. The message gives the file, the offset and what to do. */
-public final class WalException extends IOException {
+public sealed class WalException extends IOException permits DamagedLogException {
     @Serial
     private static final long serialVersionUID = 1;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.transport.server;
+package org.kvorum.transport.net;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -9,10 +9,10 @@ import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.text.JsonString;
 
 /** Creates the JSON answers of the peer port, with etcd's fields in the same order. */
-final class JsonAnswers {
+public final class JsonAnswers {
     private JsonAnswers() {}
 
-    static String members(List<MemberInfo> members) {
+    public static String members(List<MemberInfo> members) {
         return members.stream().map(JsonAnswers::member).collect(Collectors.joining(",", "[", "]"));
     }
 
@@ -31,13 +31,13 @@ final class JsonAnswers {
         return json.append('}').toString();
     }
 
-    static String versions(PeerVersions versions) {
+    public static String versions(PeerVersions versions) {
         return "{\"etcdserver\":" + JsonString.quoteForHtml(versions.server()) + ",\"etcdcluster\":"
                 + JsonString.quoteForHtml(versions.cluster()) + ",\"storage\":"
                 + JsonString.quoteForHtml(versions.storage()) + "}";
     }
 
-    static String hash(KvHash.Value value) {
+    public static String hash(KvHash.Value value) {
         var json = new StringBuilder("{\"header\":{");
         if (value.currentRevision() != 0) {
             json.append("\"revision\":").append(value.currentRevision());

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.repair;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.Setting;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Bootstrap;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineStores;
+import org.kvorum.server.state.ReceivedDatabases;
+
+/**
+ * Sets damaged files aside, in {@code <data-dir>/damaged/<number>-<time>}. Only the newest folders are kept. All methods
+ * block, and the member must not run.
+ */
+record DamagedFiles(Environment environment, ServerSettings options) {
+    private static final int KEPT = 2;
+    private static final Pattern NAME = Pattern.compile("\\d{6}-.*");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** The files of the member's own directory that do not belong to a store. */
+    private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "repairs", "engine");
+
+    /** Keeps other processes out of the data directory. */
+    Closeable lock() throws IOException {
+        disk().createDirectories(options.ownDirectory());
+        var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
+        return () -> {
+            try {
+                lock.close();
+            } catch (Exception e) {
+                throw new IOException("cannot unlock " + options.dataDirectory(), e);
+            }
+        };
+    }
+
+    /** Moves all data, and returns the folder. The log goes first: a member must never start on it again. */
+    Path moveAll() throws IOException {
+        var folder = newFolder();
+        var log = options.wal().walDirectory().toAbsolutePath();
+        if (!options.get(Setting.WAL_DIR).isEmpty() && disk().exists(log)) {
+            // It may be on another disk.
+            var beside = log.resolveSibling(log.getFileName() + ".damaged");
+            EngineStores.deleteWhole(disk(), beside);
+            move(log, beside);
+        }
+        move(options.memberDirectory(), folder.resolve("member"));
+        return folder;
+    }
+
+    /**
+     * Moves the stores, their images and the received databases, and returns the folder.
+     *
+     * @param keptIndex the index of a received database that stays; 0 for none
+     */
+    Path moveStore(long keptIndex) throws IOException {
+        var folder = newFolder();
+        for (var name : disk().list(options.snapDirectory())) {
+            if (name.equals("db") || (name.endsWith(".db") && !name.equals(ReceivedDatabases.name(keptIndex)))) {
+                move(options.snapDirectory().resolve(name), folder.resolve(name));
+            }
+        }
+        var engine = new EngineRecord(disk(), options.ownDirectory());
+        if (engine.needsRepair(options.config())) {
+            move(engine.path(), folder.resolve("engine"));
+        }
+        for (var name : disk().list(options.ownDirectory())) {
+            if (!NOT_OF_THE_STORE.contains(name)) {
+                move(options.ownDirectory().resolve(name), folder.resolve(name));
+            }
+        }
+        return folder;
+    }
+
+    private void move(Path from, Path to) throws IOException {
+        disk().rename(from, to);
+        disk().syncDirectory(Objects.requireNonNull(to.toAbsolutePath().getParent()));
+        disk().syncDirectory(Objects.requireNonNull(from.toAbsolutePath().getParent()));
+    }
+
+    /** Creates the next folder. Numbers give the order, because the clock may jump. */
+    private Path newFolder() throws IOException {
+        var parent = options.dataDirectory().resolve("damaged");
+        var used = new ArrayList<String>();
+        int number = 1;
+        for (var name : disk().list(parent)) {
+            if (NAME.matcher(name).matches()) {
+                number = Integer.parseInt(name.substring(0, name.indexOf('-'))) + 1;
+                if (disk().list(parent.resolve(name)).isEmpty()) {
+                    // An attempt that has failed must not push out real data.
+                    disk().delete(parent.resolve(name));
+                } else {
+                    used.add(name);
+                }
+            }
+        }
+        for (var name : used.subList(0, Math.max(0, used.size() + 1 - KEPT))) {
+            EngineStores.deleteWhole(disk(), parent.resolve(name));
+        }
+        var folder = parent.resolve(
+                String.format(Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));
+        disk().createDirectories(folder);
+        disk().syncDirectory(parent);
+        disk().syncDirectory(options.dataDirectory());
+        return folder;
+    }
+
+    private Disk disk() {
+        return environment.disk();
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.repair;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Damage;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RestartException;
+import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.transport.PeerClient;
+import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.cluster.Reconfiguration;
+import org.kvorum.server.runtime.MemberRuntime;
+
+/** A running member for its repair. See {@link SupervisedMember}. */
+public record Supervised(
+        Member member,
+        EventLoop loop,
+        MemberRuntime runtime,
+        Membership membership,
+        Peers connections,
+        Reconfiguration reconfiguration)
+        implements SupervisedMember {
+    @Override
+    public PeerClient peers() {
+        return connections.client();
+    }
+
+    @Override
+    public boolean isConnected(long id) {
+        return connections.activeSinceNanos(id).isPresent();
+    }
+
+    @Override
+    public List<MemberInfo> vacancies() {
+        return membership.vacancies();
+    }
+
+    @Override
+    public Optional<Damage> damage() {
+        return runtime.watchdog().damage();
+    }
+
+    @Override
+    public void differs(String finding) {
+        runtime.watchdog().damaged(new DamagedStoreException(finding));
+    }
+
+    @Override
+    public CompletableFuture<?> promote() {
+        return reconfiguration.promote(member.memberId());
+    }
+
+    @Override
+    public void restart(Damage damage) {
+        runtime.fail(new RestartException(damage));
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.FeatureGate;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.command.AlarmRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the keys of this member with those of the voters: soon after its start, and then regularly. That finds what
+ * no checksum can, such as a value that was changed while etcd had the file.
+ */
+final class HashCheck implements Duty {
+    private static final Logger LOG = LoggerFactory.getLogger(HashCheck.class);
+    private static final int CORRUPT = 2;
+    private static final int ACTIVATE = 1;
+    private static final int DEACTIVATE = 2;
+
+    /** The pause is this many times as long as the comparison, for each member that compares. */
+    private static final int PAUSE_FACTOR = 100;
+
+    private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
+    private static final Duration PAUSE_MAX = Duration.ofHours(6);
+
+    /** The hash of a store without keys changes while it is compacted. So a difference must be seen several times. */
+    private static final int SIGHTINGS = 3;
+
+    private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+
+    /** The revision is read a moment after the index, so the two must disagree for this many rounds. */
+    private static final int ROUNDS_APART = 10;
+
+    /** The results of a comparison. */
+    enum Verdict {
+        /** Too few hashes can be compared. */
+        UNKNOWN,
+        /** All hashes that can be compared are equal, and they are of a majority. */
+        AGREED,
+        OTHERS_DIFFER,
+        THIS_DIFFERS,
+        /** All voters have answered, and no majority of them agrees. */
+        SPLIT
+    }
+
+    private final Context context;
+    private final SupervisedMember supervised;
+    private final Member member;
+    private long dueNanos;
+    private boolean comparing;
+    private Verdict last = Verdict.UNKNOWN;
+    private int sightings;
+    private int roundsApart;
+    private boolean alarmed;
+
+    HashCheck(Context context, SupervisedMember supervised) {
+        this.context = context;
+        this.supervised = supervised;
+        this.member = supervised.member();
+        this.dueNanos = context.nanos();
+    }
+
+    /** Judges the hashes of the voters, and of a member that may be a learner. Pure. */
+    static Verdict judge(Hashes hashes, long ownId, Set<Long> voters) {
+        var ofVoters = new TreeMap<>(hashes.byMember());
+        ofVoters.keySet().retainAll(voters);
+        var group = new Hashes(ofVoters).largestGroup();
+        var comparable = hashes.comparableWith(ownId);
+        if (group.size() <= voters.size() / 2) {
+            return comparable.containsAll(voters) ? Verdict.SPLIT : Verdict.UNKNOWN;
+        }
+        if (!comparable.containsAll(group)) {
+            return Verdict.UNKNOWN;
+        }
+        var all = hashes.largestGroup();
+        if (!all.contains(ownId) || !all.containsAll(group)) {
+            return Verdict.THIS_DIFFERS;
+        }
+        return all.containsAll(comparable) ? Verdict.AGREED : Verdict.OTHERS_DIFFER;
+    }
+
+    /** Returns whether a majority is at the same entry as this member, but at another revision. Pure. */
+    static boolean isApart(Situation now) {
+        var own = now.status();
+        return now.voters().stream()
+                .flatMap(voter -> Stream.ofNullable(now.reports().get(voter.id())))
+                .filter(report -> report.appliedIndex() == own.appliedIndex() && report.revision() != own.revision())
+                .collect(Collectors.groupingBy(RepairReport::revision, Collectors.counting()))
+                .values()
+                .stream()
+                .anyMatch(count -> now.quorum() <= count);
+    }
+
+    @Override
+    public void round(Situation now) {
+        roundsApart = isApart(now) ? roundsApart + 1 : 0;
+        if (roundsApart == ROUNDS_APART) {
+            supervised.differs("after log index " + now.status().appliedIndex() + ", this member is at revision "
+                    + now.status().revision() + ", and the majority is not");
+        }
+        boolean alarm = !member.maintenance().alarms(CORRUPT).isEmpty();
+        dueNanos = alarm && !alarmed ? now.nanos() : dueNanos;
+        alarmed = alarm;
+        if (!comparing
+                && 0 <= now.nanos() - dueNanos
+                && 1 < now.members().size()
+                && member.joined().isDone()
+                && member.fault().isEmpty()) {
+            compare(now);
+        }
+    }
+
+    private void compare(Situation now) {
+        comparing = true;
+        var asked = now.members().stream()
+                .filter(each -> each.id() == now.ownId() || (!each.learner() && now.isHealthy(each.id())))
+                .toList();
+        long revision = last == Verdict.UNKNOWN && 0 < sightings
+                ? 0
+                : asked.stream()
+                        .flatMap(each -> Stream.ofNullable(now.reports().get(each.id())))
+                        .mapToLong(RepairReport::revision)
+                        .min()
+                        .orElse(0);
+        var unused = Hashes.ask(asked, revision, (each, at) -> each.id() == now.ownId()
+                        ? member.offload(() -> member.keys().store().hashKv(at))
+                        : Hashes.ofPeer(supervised.peers(), member.clusterId(), each, at))
+                .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, now)));
+    }
+
+    private void compared(Hashes hashes, Situation then) {
+        var voters = then.voters().stream().map(MemberInfo::id).collect(Collectors.toSet());
+        var verdict = judge(hashes, then.ownId(), voters);
+        sightings = verdict == last ? sightings + 1 : 1;
+        last = verdict;
+        comparing = false;
+        boolean certain = verdict == Verdict.AGREED || SIGHTINGS <= sightings;
+        var took = Duration.ofNanos(context.nanos() - then.nanos());
+        dueNanos = context.nanos() + (certain ? pause(took, then.members().size()) : SECOND_LOOK).toNanos();
+        if (!certain || verdict == Verdict.UNKNOWN) {
+            return;
+        }
+        var at = "at revision " + Objects.requireNonNull(hashes.byMember().get(then.ownId())).hashRevision();
+        switch (verdict) {
+            case THIS_DIFFERS -> supervised.differs(at + ", the keys of this member differ from those of the majority");
+            case SPLIT -> raise(0, at + ", no majority of the members has the same keys");
+            case OTHERS_DIFFER -> then.voters().stream()
+                    .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
+                    .filter(voter -> !hashes.largestGroup().contains(voter.id()) && !then.reports().containsKey(voter.id()))
+                    .forEach(voter -> cannotRepairItself(voter, at));
+            default -> disarm(hashes.comparableWith(then.ownId()), then);
+        }
+    }
+
+    private Duration pause(Duration took, int members) {
+        var configured = context.settings().get(Setting.CORRUPT_CHECK_TIME);
+        if (0 < configured.toNanos()) {
+            return configured;
+        }
+        var pause = took.multipliedBy((long) PAUSE_FACTOR * members);
+        return Collections.min(List.of(Collections.max(List.of(pause, PAUSE_MIN)), PAUSE_MAX));
+    }
+
+    /** A member without the flag gets etcd's alarm, if the operator has asked for etcd's checks. */
+    private void cannotRepairItself(MemberInfo other, String at) {
+        var finding = at + ", the keys of " + other.name() + " differ from those of the majority";
+        if (0 < context.settings().get(Setting.CORRUPT_CHECK_TIME).toNanos()
+                || context.settings().enabled(FeatureGate.COMPACT_HASH_CHECK)) {
+            raise(other.id(), finding);
+        } else {
+            LOG.atError().addKeyValue("error", finding).log("a member without --auto-repair has other data; replace it");
+        }
+    }
+
+    private void raise(long id, String finding) {
+        if (member.maintenance().alarms(CORRUPT).stream().noneMatch(alarm -> alarm.memberId() == id)) {
+            propose(new AlarmRequest(ACTIVATE, id, CORRUPT), "raise-corrupt-alarm", finding);
+        }
+    }
+
+    /** Ends the alarm about this member; and when all voters agree, those about no member that exists. */
+    private void disarm(Set<Long> agreeing, Situation then) {
+        boolean all = then.voters().stream().allMatch(voter -> agreeing.contains(voter.id()));
+        for (var alarm : member.maintenance().alarms(CORRUPT)) {
+            long id = alarm.memberId();
+            if (id == then.ownId() || (all && then.members().stream().noneMatch(each -> each.id() == id))) {
+                propose(new AlarmRequest(DEACTIVATE, id, CORRUPT), "disarm-corrupt-alarm", "the members have the same keys");
+            }
+        }
+    }
+
+    private void propose(AlarmRequest request, String action, String reason) {
+        context.journal().record(action, reason);
+        var unused = member.propose(request, Caller.process()).exceptionally(failure -> {
+            LOG.atWarn().addKeyValue("error", Futures.unwrap(failure).getMessage()).log("failed to change an alarm");
+            return null;
+        });
+    }
+}

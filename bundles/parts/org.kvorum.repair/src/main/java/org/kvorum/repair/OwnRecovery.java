@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.repair.SupervisedMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops a damaged member for its repair, and promotes a learner that a repair has added. */
+final class OwnRecovery implements Duty {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnRecovery.class);
+
+    /** A damaged leader hands over by itself; it gets this many rounds for that. */
+    private static final int HAND_OVER_ROUNDS = 6;
+
+    /** A learner has caught up if it has all committed entries within this time. */
+    private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
+
+    private final Context context;
+    private final SupervisedMember supervised;
+    private int roundsAsLeader;
+    private boolean promoting;
+
+    OwnRecovery(Context context, SupervisedMember supervised) {
+        this.context = context;
+        this.supervised = supervised;
+    }
+
+    @Override
+    public void round(Situation now) {
+        // While the others are no majority, they need the vote of this member, and could not repair it.
+        if (!now.othersHaveQuorum()) {
+            return;
+        }
+        var damage = supervised.damage();
+        if (damage.isEmpty()) {
+            promoteIfDue(now);
+        } else if (!now.isLeader() || HAND_OVER_ROUNDS < ++roundsAsLeader) {
+            supervised.restart(damage.get());
+        }
+    }
+
+    /** Returns whether a member is a learner that is to promote itself. */
+    static boolean isCatchingUp(Member member) {
+        return RepairId.of(member.memberId(), member.clusterId()).filter(RepairId::votes).isPresent()
+                && member.cluster().members().stream().noneMatch(each -> each.id() == member.memberId() && !each.learner());
+    }
+
+    private void promoteIfDue(Situation now) {
+        var member = supervised.member();
+        if (promoting || !isCatchingUp(member) || !member.joined().isDone()) {
+            return;
+        }
+        promoting = true;
+        var unused = member.linearizableRead()
+                .thenComposeAsync(
+                        read -> CAUGHT_UP.toNanos() < context.nanos() - now.nanos()
+                                ? CompletableFuture.completedFuture(null)
+                                : supervised.promote().thenRunAsync(this::promoted, supervised.loop()),
+                        supervised.loop())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            promoting = false;
+                            if (failure != null) {
+                                LOG.atWarn()
+                                        .addKeyValue("error", Futures.unwrap(failure).getMessage())
+                                        .log("could not promote this learner; trying again");
+                            }
+                        },
+                        supervised.loop());
+    }
+
+    private void promoted() {
+        var id = Long.toHexString(supervised.member().memberId());
+        context.journal().record("promote", "member " + id + " has caught up as a learner, and votes now");
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.transport.PeerClient;
+
+/**
+ * The answers of the process at an address.
+ *
+ * @param report {@code null} for etcd, and for a member without {@code --auto-repair}
+ * @param list its member list; {@code null} if it does not run
+ * @param current whether a majority has confirmed, just before the list was read, that it has all committed entries
+ */
+record Peer(List<String> urls, @Nullable RepairReport report, PeerClient.@Nullable MemberList list, boolean current) {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** Asks with requests that etcd answers too. Empty or failed if there is no answer. */
+    static CompletionStage<Optional<Peer>> ask(PeerClient client, List<String> urls) {
+        return client.repairReport(urls, PATIENCE).thenCompose(told -> {
+            var report = told.orElse(null);
+            if (report != null && report.memberId() == 0) {
+                return CompletableFuture.completedFuture(Optional.of(new Peer(urls, report, null, false)));
+            }
+            // This request is the one on etcd's port for peers that needs a linearizable read.
+            CompletionStage<Boolean> confirmed = report != null && report.blank()
+                    ? CompletableFuture.completedFuture(false)
+                    : client.downgradeEnabled(urls, PATIENCE).handle((answer, failure) -> failure == null);
+            return confirmed.thenCompose(current -> client.members(urls, PATIENCE)
+                    .thenApply(list -> Optional.of(new Peer(urls, report, list, current))));
+        });
+    }
+
+    boolean isAt(Collection<String> address) {
+        return !Collections.disjoint(urls, address);
+    }
+
+    boolean reports(State state) {
+        return report != null && report.state() == state;
+    }
+
+    /** Returns whether it says that its cluster has no history. etcd shows only whether a member has started. */
+    boolean isBlank() {
+        return report != null ? report.blank() : members().stream().noneMatch(Peer::hasStarted);
+    }
+
+    List<MemberInfo> members() {
+        return list == null ? List.of() : list.members();
+    }
+
+    /** Returns the id of its cluster; 0 if it does not run. */
+    long clusterId() {
+        return list == null ? 0 : list.clusterId();
+    }
+
+    static boolean hasStarted(MemberInfo member) {
+        return !member.name().isEmpty() && !member.clientUrls().isEmpty();
+    }
+}

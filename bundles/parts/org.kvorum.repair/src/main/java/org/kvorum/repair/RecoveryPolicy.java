@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.repair.Recovered;
+
+/**
+ * Decides the next step of a member that is empty or damaged. Pure. Each decision follows from what the cluster shows
+ * now, so a repair goes on after a crash at any point.
+ *
+ * <p>The rules, with their reasons in docs/internals/decisions/0013:
+ *
+ * <ol>
+ *   <li>Nothing is changed unless a majority of the voters, without this one, is healthy and has the same hash.
+ *   <li>A member touches an id only if that majority calls this very process under it.
+ *   <li>A member without its log takes only an id that has never started, and records its start first.
+ *   <li>One member at a time, and with growing pauses.
+ * </ol>
+ */
+final class RecoveryPolicy {
+    /** After this many new stores that did not let the member start, it is replaced instead. */
+    private static final int VAIN_REBUILDS_MAX = 2;
+
+    private final Facts facts;
+    private final Facts.Self self;
+    private final long clusterId;
+    private final List<MemberInfo> members;
+
+    /** The member of the list that has this address. */
+    private final @Nullable MemberInfo own;
+
+    private final Step.Majority majority;
+
+    private RecoveryPolicy(Facts facts, Peer witness) {
+        this.facts = facts;
+        this.self = facts.self();
+        this.clusterId = witness.clusterId();
+        this.members = witness.members();
+        this.own = members.stream()
+                .filter(member -> !Collections.disjoint(member.peerUrls(), self.urls()))
+                .findFirst()
+                .or(() -> members.stream().filter(member -> 0 < callers(member, members)).findFirst())
+                .orElse(null);
+        var healthy = otherVoters().stream().filter(this::isHealthy).toList();
+        long revision = healthy.stream()
+                .flatMap(member -> reportOf(member).stream())
+                .mapToLong(RepairReport::revision)
+                .min()
+                .orElse(0);
+        this.majority = new Step.Majority(clusterId, healthy, voters() / 2 + 1, revision);
+    }
+
+    static Step decide(Facts facts) {
+        var damage = facts.self().damage();
+        if (damage == null) {
+            var founding = FoundingPolicy.decide(facts);
+            if (founding.isPresent()) {
+                return founding.get();
+            }
+        }
+        var witness = facts.peers().stream()
+                .filter(peer -> !peer.members().isEmpty())
+                .max(Comparator.<Peer, Boolean>comparing(
+                                peer -> facts.calls().stream().anyMatch(call -> call.clusterId() == peer.clusterId()))
+                        .thenComparing(Peer::current));
+        if (witness.isPresent()) {
+            return new RecoveryPolicy(facts, witness.get()).decide();
+        }
+        var founders = facts.founders();
+        if (damage != null && founders != null && founders.members().size() == 1 && facts.calls().isEmpty()) {
+            return new Step.Refuse(damage.finding()
+                    + "; no other member is known that could repair this one: start the others, or restore a backup");
+        }
+        return waitFor(facts, "no other member runs; waiting for a healthy majority");
+    }
+
+    private Step decide() {
+        var listed = own;
+        if (listed == null) {
+            return join();
+        }
+        if (self.memberId() == listed.id() && self.vainRebuilds() < VAIN_REBUILDS_MAX) {
+            var source = agreeing().filter(member -> reportOf(member).isPresent()).findFirst();
+            if (source.isPresent() || self.vainRebuilds() == 0 || facts.progress().agreeing() == null) {
+                return obstacle(listed, self.rebuilds(), false)
+                        .orElseGet(() -> source.<Step>map(Step.Fetch::new).orElseGet(Step.Replay::new));
+            }
+        }
+        if (listed.id() == facts.progress().announcedId() && Peer.hasStarted(listed)) {
+            return new Step.Start(new Recovered.Join(listed.id(), clusterId, members));
+        }
+        if (listed.id() == self.memberId() || Peer.hasStarted(listed)) {
+            return obstacle(listed, streakOf(listed), true).orElseGet(() -> new Step.Leave(majority, listed));
+        }
+        if (isNeededForAMajority(listed)) {
+            return new Step.Start(new Recovered.Join(listed.id(), clusterId, members));
+        }
+        return withoutMajority().or(() -> notCalled(listed)).orElseGet(() -> new Step.Announce(majority, listed.id()));
+    }
+
+    /** The address is not in the list: the member has left to be replaced, is wanted, or has no business here. */
+    private Step join() {
+        var vacancy = Stream.concat(
+                        Stream.ofNullable(facts.progress().left()),
+                        facts.peers().stream()
+                                .filter(Peer::current)
+                                .flatMap(peer -> Stream.ofNullable(peer.report()))
+                                .flatMap(report -> report.vacancies().stream())
+                                .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls())))
+                .findFirst();
+        if (vacancy.isEmpty() && !self.wanted()) {
+            return withoutMajority()
+                    .orElseGet(() -> waitFor(
+                            facts,
+                            "the cluster has no member at " + String.join(",", self.urls())
+                                    + "; if it should have one, run member add, or name it in --members-file"));
+        }
+        var id = new RepairId(
+                vacancy.map(gone -> RepairId.isToVote(gone, clusterId)).orElse(true),
+                vacancy.map(gone -> streakOf(gone).plus(facts.now()).repairs()).orElse(0),
+                facts.now());
+        var urls = vacancy.map(MemberInfo::peerUrls).orElse(self.urls());
+        var learner = new MemberInfo(id.toId(clusterId), "", urls.stream().sorted().toList(), List.of(), true);
+        return obstacle(null, Streak.NONE, true).orElseGet(() -> new Step.Add(majority, learner));
+    }
+
+    /**
+     * Returns whether a member that was just added may start although the others are no majority without it, as when a
+     * cluster grows from one voter to two. Every majority then includes the other voter, which remembers what this
+     * one may have forgotten.
+     */
+    private boolean isNeededForAMajority(MemberInfo listed) {
+        return self.damage() == null
+                && !listed.learner()
+                && voters() == 2
+                && callers(listed, otherVoters()) == 1;
+    }
+
+    /** Returns the step that must come before any change; empty if the way is free. */
+    private Optional<Step> obstacle(@Nullable MemberInfo listed, Streak streak, boolean asLearner) {
+        return withoutMajority()
+                .or(() -> listed == null ? Optional.empty() : notCalled(listed))
+                .or(() -> heldBack(streak))
+                .or(this::withoutTurn)
+                .or(() -> asLearner ? withoutPlace() : Optional.empty())
+                .or(this::withoutAgreement);
+    }
+
+    private Optional<Step> withoutMajority() {
+        if (majority.quorum() <= majority.healthy().size()) {
+            return Optional.empty();
+        }
+        var missing = otherVoters().stream().filter(member -> !majority.healthy().contains(member));
+        return waiting("a repair needs " + majority.quorum() + " healthy voters beside this one, and the cluster has "
+                + majority.healthy().size() + "; not healthy, or without a leader: " + names(missing));
+    }
+
+    private Optional<Step> notCalled(MemberInfo listed) {
+        return majority.quorum() <= callers(listed, majority.healthy())
+                ? Optional.empty()
+                : waiting("the other members do not call this process as member " + Long.toHexString(listed.id())
+                        + "; if that lasts, the member runs elsewhere, or they cannot reach this process at "
+                        + String.join(",", listed.peerUrls()));
+    }
+
+    private Optional<Step> heldBack(Streak streak) {
+        return facts.progress().turn() == Facts.Turn.NONE && streak.holdsBack(facts.now(), facts.waited())
+                ? Optional.of(new Step.Wait(
+                        State.HELD_BACK,
+                        "this member was repaired " + streak.repairs() + " times in a row, so the next repair waits until "
+                                + streak.last().plus(streak.pause()) + "; check its disk"))
+                : Optional.empty();
+    }
+
+    /** Of two members that claim the turn at once, the one with the higher address gives way. */
+    private Optional<Step> withoutTurn() {
+        var turn = facts.progress().turn();
+        var rivals = facts.peers().stream()
+                .filter(peer -> peer.reports(State.REPAIRING) && (own == null || !peer.isAt(own.peerUrls())))
+                .map(peer -> Collections.min(peer.urls()))
+                .sorted()
+                .toList();
+        if (turn == Facts.Turn.HELD || rivals.isEmpty()) {
+            return Optional.empty();
+        }
+        return turn == Facts.Turn.CLAIMED && Collections.min(self.urls()).compareTo(rivals.get(0)) < 0
+                ? Optional.of(new Step.Claim())
+                : waiting("one member is repaired at a time; waiting for " + rivals.get(0));
+    }
+
+    private Optional<Step> withoutPlace() {
+        var learners = members.stream().filter(member -> member.learner() && !member.equals(own)).toList();
+        return learners.size() < self.learnersMax()
+                ? Optional.empty()
+                : waiting("this member must join as a learner, but --max-learners is " + self.learnersMax()
+                        + "; promote or remove " + names(learners.stream()) + ", or raise that flag on all members");
+    }
+
+    /** A new member gets a copy of the data. A copy of wrong data would outvote the right one. */
+    private Optional<Step> withoutAgreement() {
+        if (facts.progress().turn() == Facts.Turn.NONE) {
+            return Optional.of(new Step.Claim());
+        }
+        if (facts.progress().agreeing() == null) {
+            return Optional.of(new Step.Compare(majority));
+        }
+        return majority.quorum() <= agreeing().count()
+                ? Optional.empty()
+                : waiting("no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
+    }
+
+    private Stream<MemberInfo> agreeing() {
+        var ids = facts.progress().agreeing();
+        return majority.healthy().stream().filter(member -> ids != null && ids.contains(member.id()));
+    }
+
+    private boolean isHealthy(MemberInfo member) {
+        return facts.peerAt(member.peerUrls())
+                        .filter(peer -> peer.current() && peer.clusterId() == clusterId)
+                        .isPresent()
+                && reportOf(member)
+                        .map(report -> report.state() == State.HEALTHY && report.memberId() == member.id())
+                        .orElse(true);
+    }
+
+    private Optional<RepairReport> reportOf(MemberInfo member) {
+        return facts.peerAt(member.peerUrls()).map(Peer::report);
+    }
+
+    /** Returns how many of the members have tried to reach one under this address. */
+    private long callers(MemberInfo called, List<MemberInfo> among) {
+        return among.stream()
+                .filter(member -> facts.calls().stream()
+                        .anyMatch(call ->
+                                call.clusterId() == clusterId && call.from() == member.id() && call.to() == called.id()))
+                .count();
+    }
+
+    private Streak streakOf(MemberInfo member) {
+        return RepairId.of(member.id(), clusterId)
+                .map(id -> new Streak(id.repairs(), id.time()))
+                .orElse(Streak.NONE);
+    }
+
+    private int voters() {
+        return (int) members.stream().filter(member -> !member.learner()).count();
+    }
+
+    private List<MemberInfo> otherVoters() {
+        return members.stream().filter(member -> !member.learner() && !member.equals(own)).toList();
+    }
+
+    static String names(Stream<MemberInfo> members) {
+        var names = members.map(member -> member.name().isEmpty() ? Long.toHexString(member.id()) : member.name())
+                .sorted()
+                .toList();
+        return names.isEmpty() ? "none" : String.join(", ", names);
+    }
+
+    private Optional<Step> waiting(String reason) {
+        return Optional.of(waitFor(facts, reason));
+    }
+
+    private static Step waitFor(Facts facts, String reason) {
+        return new Step.Wait(facts.self().damage() == null ? State.EMPTY : State.DAMAGED, reason);
+    }
+}

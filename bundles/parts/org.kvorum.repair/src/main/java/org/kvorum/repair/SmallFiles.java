@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.kvorum.api.env.Disk;
+
+/** Reads and writes short texts. All methods block. */
+final class SmallFiles {
+    private static final int BYTES_MAX = 1 << 20;
+
+    private SmallFiles() {}
+
+    static String read(Disk disk, Path path) throws IOException {
+        try (var file = disk.openForReading(path)) {
+            var content = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            while (content.hasRemaining()) {
+                if (file.read(content, content.position()) < 0) {
+                    break;
+                }
+            }
+            return StandardCharsets.UTF_8.decode(content.flip()).toString();
+        }
+    }
+
+    /** Replaces the content atomically. After a power failure, the file may have its old content. */
+    static void replace(Disk disk, Path path, String text) throws IOException {
+        var next = path.resolveSibling(path.getFileName() + ".tmp");
+        try (var file = disk.openForWriting(next)) {
+            file.truncate(0);
+            file.write(StandardCharsets.UTF_8.encode(text), 0);
+            file.sync();
+        }
+        disk.rename(next, path);
+    }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.api.telemetry.Metrics;
+
+/** Collects the reports of the other members, and gives each duty of a running member its turn. */
+final class Supervisor {
+    private static final Duration ROUND = Duration.ofMillis(500);
+
+    /** The time for an answer. A report is forgotten when the next request for it has failed. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final Context context;
+    private final SupervisedMember supervised;
+    private final Member member;
+    private final List<Duty> duties;
+    private final Metrics.Gauge states;
+
+    // These fields belong to the loop.
+    private final Map<Long, RepairReport> others = new TreeMap<>();
+    private final Set<Long> asked = new HashSet<>();
+
+    private volatile Map<Long, RepairReport> reports = Map.of();
+
+    Supervisor(Context context, SupervisedMember supervised, List<Duty> duties) {
+        this.context = context;
+        this.supervised = supervised;
+        this.member = supervised.member();
+        this.duties = duties;
+        this.states = context.metrics()
+                .gauge(
+                        "kvorum_repair_member_state",
+                        "1 for the state that a member reports, as this member has last heard it.",
+                        "member",
+                        "state");
+    }
+
+    void start() {
+        supervised.loop().schedule(ROUND, this::round);
+    }
+
+    /** Returns the reports of the last round. Any thread. */
+    Map<Long, RepairReport> reports() {
+        return reports;
+    }
+
+    /** Returns the report of this member. Any thread. */
+    CompletableFuture<RepairReport> report() {
+        var status = member.status();
+        int founders = member.cluster().members().size();
+        // A member that was restored from a backup has keys without any entry of a leader.
+        if (founders == 0 || founders < status.committedIndex() || 1 < status.revision()) {
+            return CompletableFuture.completedFuture(report(status, false));
+        }
+        // The log of a founder begins with one entry for each founder.
+        return member.diagnostics().raft().thenApply(raft -> report(member.status(), raft.lastIndex() <= founders));
+    }
+
+    private RepairReport report(MemberStatus status, boolean blank) {
+        var fault = member.fault();
+        var state = OwnRecovery.isCatchingUp(member) ? State.REPAIRING : State.HEALTHY;
+        return new RepairReport(
+                status.memberId(),
+                fault.map(found -> found.damaged() ? State.DAMAGED : State.STALLED).orElse(state),
+                fault.map(MemberFault::reason).orElse(state == State.REPAIRING ? "catching up as a learner" : ""),
+                status.term(),
+                blank,
+                status.appliedIndex(),
+                status.revision(),
+                supervised.vacancies());
+    }
+
+    private void round() {
+        supervised.loop().schedule(ROUND, this::round);
+        var status = member.status();
+        var members = member.cluster().members();
+        var known = new TreeMap<Long, RepairReport>(Map.of(status.memberId(), report(status, false)));
+        var connected = new HashSet<>(Set.of(status.memberId()));
+        for (var other : members) {
+            if (other.id() != status.memberId()) {
+                ask(other);
+                Optional.ofNullable(others.get(other.id())).ifPresent(report -> known.put(other.id(), report));
+                if (supervised.isConnected(other.id())) {
+                    connected.add(other.id());
+                }
+            }
+        }
+        others.keySet().retainAll(known.keySet());
+        show(reports, 0, known);
+        show(known, 1, reports);
+        reports = known;
+        var now = new Situation(context.nanos(), status, members, known, connected);
+        duties.forEach(duty -> duty.round(now));
+    }
+
+    /** Does not hold up the round: a member that does not answer must not delay the duties. */
+    private void ask(MemberInfo other) {
+        if (asked.add(other.id())) {
+            var unused = Answers.of(List.of(other), one -> supervised.peers().repairReport(one.peerUrls(), PATIENCE))
+                    .thenAcceptAsync(
+                            answers -> {
+                                asked.remove(other.id());
+                                others.compute(other.id(), (id, old) -> answers.get(other));
+                            },
+                            supervised.loop());
+        }
+    }
+
+    /** Sets the series of the states that are not in the other map. */
+    private void show(Map<Long, RepairReport> these, int value, Map<Long, RepairReport> unless) {
+        these.forEach((id, report) -> {
+            var same = unless.get(id);
+            if (same == null || same.state() != report.state()) {
+                states.set(value, Long.toHexString(id), report.state().name().toLowerCase(Locale.ROOT));
+            }
+        });
+    }
+}

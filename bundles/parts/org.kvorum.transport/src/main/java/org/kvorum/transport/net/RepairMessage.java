@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.transport.net;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.stream.Stream;
+import org.kvorum.api.member.RepairReport;
+
+/** The report of a member with {@code --auto-repair} in JSON. Only members of Kvorum request it. */
+public final class RepairMessage {
+    /** The path of the request for the report. */
+    public static final String PATH = "/kvorum/repair";
+
+    /** The path of the request for a database; the id of the receiver follows, in hexadecimal. */
+    public static final String DATABASE_PATH = "/kvorum/database/";
+
+    private RepairMessage() {}
+
+    /** Encodes a report. */
+    public static String write(RepairReport report) {
+        var json = new JsonObject();
+        json.addProperty("member", Long.toUnsignedString(report.memberId()));
+        json.addProperty("state", report.state().name());
+        json.addProperty("detail", report.detail());
+        json.addProperty("term", report.term());
+        json.addProperty("blank", report.blank());
+        json.addProperty("applied", report.appliedIndex());
+        json.addProperty("revision", report.revision());
+        json.add("vacancies", JsonParser.parseString(JsonAnswers.members(report.vacancies())));
+        return json.toString();
+    }
+
+    static RepairReport read(JsonObject json) {
+        var name = json.get("state").getAsString();
+        return new RepairReport(
+                Long.parseUnsignedLong(json.get("member").getAsString()),
+                // A state of a later version is at least not a healthy one.
+                Stream.of(RepairReport.State.values())
+                        .filter(state -> state.name().equals(name))
+                        .findFirst()
+                        .orElse(RepairReport.State.STALLED),
+                json.get("detail").getAsString(),
+                json.get("term").getAsLong(),
+                json.get("blank").getAsBoolean(),
+                json.get("applied").getAsLong(),
+                json.get("revision").getAsLong(),
+                HttpPeerClient.readMembers(json.get("vacancies")));
+    }
+}

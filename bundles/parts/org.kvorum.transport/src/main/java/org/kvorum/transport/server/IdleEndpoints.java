@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.transport.server;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.transport.IdleHandler;
+import org.kvorum.api.transport.PeerCall;
+import org.kvorum.transport.net.PeerHeaders;
+import org.kvorum.transport.net.PeerLoop;
+import org.kvorum.transport.net.RepairMessage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers for a member that waits for its repair. It learns who calls, and refuses all but two kinds of requests. */
+final class IdleEndpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(IdleEndpoints.class);
+    private static final int URLS_MAX = 8;
+
+    private final PeerLoop loop;
+    private final IdleHandler handler;
+    private volatile @Nullable RaftEndpoints snapshots;
+
+    IdleEndpoints(PeerLoop loop, IdleHandler handler) {
+        this.loop = loop;
+        this.handler = handler;
+    }
+
+    void receiveSnapshots(RaftEndpoints endpoints) {
+        snapshots = endpoints;
+    }
+
+    RequestBody open(Exchange exchange) {
+        var receiver = snapshots;
+        if (receiver != null && exchange.path().equals("/raft/snapshot")) {
+            return receiver.snapshot(exchange);
+        }
+        if (exchange.path().equals(RepairMessage.PATH) && exchange.is("GET")) {
+            return new GatheredBody(0, body -> report(exchange), () -> report(exchange));
+        }
+        if (exchange.path().startsWith("/raft/stream/")) {
+            callOf(exchange.request().headers()).ifPresent(handler::called);
+        }
+        return PeerPort.refuse(exchange);
+    }
+
+    private void report(Exchange exchange) {
+        var unused = handler.report().whenComplete((report, failure) -> loop.run(() -> {
+            if (failure == null) {
+                exchange.answer(QuestionEndpoints.json(RepairMessage.write(report)));
+            } else {
+                LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot answer a peer");
+                exchange.answer(HttpAnswers.internalError());
+            }
+        }));
+    }
+
+    private static Optional<PeerCall> callOf(HttpHeaders headers) {
+        var cluster = PeerHeaders.id(headers.get(PeerHeaders.CLUSTER_ID));
+        var from = PeerHeaders.id(headers.get(PeerHeaders.FROM));
+        var to = PeerHeaders.id(headers.get(PeerHeaders.TO));
+        var urls = Stream.of(headers.get(PeerHeaders.PEER_URLS, "").split(",", -1))
+                .filter(url -> !url.isEmpty())
+                .limit(URLS_MAX)
+                .toList();
+        return cluster.isPresent() && from.isPresent() && to.isPresent()
+                ? Optional.of(new PeerCall(cluster.get(), from.get(), to.get(), urls))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a running member knows about the repairs in its cluster.
+ *
+ * @param enabled whether it has {@code --auto-repair}; otherwise it knows nothing
+ * @param reports the last reports by the id in the member list, its own included. Members of etcd, members without the
+ *     flag and members that do not answer have none
+ * @param history its own last actions, oldest first
+ */
+public record RepairStatus(boolean enabled, Map<Long, RepairReport> reports, List<RepairEvent> history) {
+    /** The status of a member without {@code --auto-repair}. */
+    public static final RepairStatus DISABLED = new RepairStatus(false, Map.of(), List.of());
+
+    public RepairStatus {
+        reports = Map.copyOf(reports);
+        history = List.copyOf(history);
+    }
+}

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.util.List;
+import org.kvorum.api.member.MemberInfo;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** How a member starts after its recovery. */
+@ProviderType
+public sealed interface Recovered {
+    /** With its own log and id. */
+    record Restart() implements Recovered {}
+
+    /**
+     * As a founder.
+     *
+     * @param term the highest term that another founder has reached; the member does not vote in it
+     */
+    record Found(long term) implements Recovered {}
+
+    /** With an empty log, under an id that the cluster lists and that has promised nothing. */
+    record Join(long memberId, long clusterId, List<MemberInfo> members) implements Recovered {
+        public Join {
+            members = List.copyOf(members);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairStatus;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** The repair of one member. At any time, it either recovers the member or supervises it. Thread-safe. */
+@ProviderType
+public interface Repair {
+    /**
+     * Brings a member that is empty or damaged to the point where it can start. Waits without a time limit while that
+     * would not be safe. Ends when the member's loop is closed.
+     *
+     * @return completes on that loop. Fails with an explanation if no repair will ever be possible
+     */
+    CompletableFuture<Recovered> recover(IdleMember member);
+
+    /** Looks after a running member, until its loop is closed. */
+    void supervise(SupervisedMember member);
+
+    /** Returns what this member tells the others now. Never blocks. */
+    CompletableFuture<RepairReport> report();
+
+    /** Returns what is known about the repairs in the cluster. Never blocks. */
+    RepairStatus status();
+
+    /** Returns whether {@code --members-file} names this member. Blocks. */
+    boolean isWanted();
+}

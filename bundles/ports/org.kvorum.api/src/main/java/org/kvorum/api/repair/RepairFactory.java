@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.telemetry.Metrics;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Opens the repair of members. Thread-safe. */
+@ProviderType
+public interface RepairFactory {
+    /** Opens the repair of one member, and reads its history from the data directory. Blocks; changes no file. */
+    Repair open(MemberSettings settings, Environment environment, MembershipFactory memberships, Metrics metrics);
+}
