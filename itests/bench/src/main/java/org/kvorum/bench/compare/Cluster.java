@@ -3,10 +3,16 @@ package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -32,6 +38,7 @@ public final class Cluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<String> complaints;
     private final List<ServerProcess> members = new ArrayList<>();
+    private final Map<Seat, String> failPoints = new HashMap<>();
     private long spawnedNanos;
 
     /**
@@ -69,7 +76,28 @@ public final class Cluster implements AutoCloseable {
     }
 
     private ServerProcess process(Seat seat) throws IOException {
-        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), complaints);
+        String address = failPoints.get(seat);
+        Map<String, String> variables = address == null ? Map.of() : Map.of("GOFAIL_HTTP", address);
+        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), variables, complaints);
+    }
+
+    /** Lets the members serve their fail points, from their next start on. */
+    void serveFailPoints() throws IOException {
+        List<Seat> spare = Seat.free(seats.size(), Ticks.nanos());
+        for (int i = 0; i < seats.size(); i++) {
+            failPoints.put(seats.get(i), "127.0.0.1:" + spare.get(i).peerPort());
+        }
+    }
+
+    /** Sets what a member does at a fail point, for example {@code sleep(200)}. */
+    void setFailPoint(int index, String name, String term) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + failPoints.get(seats.get(index)) + "/" + name))
+                .PUT(HttpRequest.BodyPublishers.ofString(term))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() != 204) {
+            throw new IOException("cannot set the fail point " + name + ": " + response.body());
+        }
     }
 
     /** Returns the client addresses of the members, in the order of their seats. */

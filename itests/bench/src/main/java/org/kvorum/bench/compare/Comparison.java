@@ -245,6 +245,16 @@ public final class Comparison {
         return measurements;
     }
 
+    /** Lets each cluster repair itself. Each round uses a new cluster. */
+    public Measurements repairs(Repairs repairs) throws IOException, InterruptedException {
+        Measurements measurements = repairs.measurements();
+        eachTurn(cluster -> {
+            repairs.run(cluster, loads, measurements, narrator);
+            cluster.stop();
+        });
+        return measurements;
+    }
+
     /**
      * Measures the first seconds after a start. One turn of each server before the first round warms up the load
      * generator.

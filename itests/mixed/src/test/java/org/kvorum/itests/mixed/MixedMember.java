@@ -171,6 +171,11 @@ final class MixedMember implements AutoCloseable {
         awaitReady();
     }
 
+    /** Takes the data of a stopped member away, like the loss of its disk. */
+    void loseData() throws IOException {
+        Files.move(directory.resolve("data"), directory.resolve("lost." + starts));
+    }
+
     /** Removes a flag for all later starts. */
     void dropFlag(String flag) {
         flags = flags.stream().filter(other -> !other.equals(flag)).toList();

@@ -252,6 +252,11 @@ public final class MemberProcess implements AutoCloseable {
         return top.resolve("kvorum");
     }
 
+    /** Returns whether {@link #program()} is etcd, which has none of Kvorum's own flags. */
+    public static boolean isEtcd() {
+        return program().endsWith("etcd");
+    }
+
     public static void pause(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());

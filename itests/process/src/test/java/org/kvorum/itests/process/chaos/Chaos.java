@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.kvorum.checker.FinalState;
 import org.kvorum.checker.HistoryChecker;
 import org.kvorum.checker.LinearizabilityChecker;
@@ -29,6 +30,7 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.KeyValue;
 import org.kvorum.checker.history.Operation;
 import org.kvorum.checker.history.Request;
+import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Network;
@@ -59,7 +61,9 @@ final class Chaos {
     private final List<String> flags;
 
     Chaos(Path directory, long seed, Duration round, List<String> flags, Consumer<String> progress) {
-        this.flags = List.copyOf(flags);
+        this.flags = MemberProcess.isEtcd()
+                ? List.copyOf(flags)
+                : Stream.concat(DiskFaults.FLAGS.stream(), flags.stream()).toList();
         this.directory = directory;
         this.seed = seed;
         this.round = round;
@@ -117,14 +121,18 @@ final class Chaos {
         List<FinalState> ends;
         try {
             long end = clock.now() + round.toNanos();
-            long replaceAt = clock.now() + round.toNanos() / 3;
-            boolean replaced = number % 2 == 0;
+            long lossAt = clock.now() + round.toNanos() / 3;
+            boolean lost = false;
             while (clock.now() < end) {
                 faults.one();
                 faults.pause(50, 800);
-                if (!replaced && replaceAt < clock.now()) {
-                    replaced = true;
-                    faults.replace();
+                if (!lost && lossAt < clock.now()) {
+                    lost = true;
+                    if (number % 2 == 0) {
+                        faults.replace();
+                    } else {
+                        faults.damageDisk();
+                    }
                 }
             }
             faults.makeGood();

@@ -56,6 +56,7 @@ final class Faults {
     private final Random random;
     private final Narrator narrator;
     private final Map<String, Fault> faults = new TreeMap<>();
+    private final Map<String, Fault> diskFaults = new TreeMap<>();
     private final Map<String, Integer> happened = new TreeMap<>();
 
     /** Receives a description of each fault. */
@@ -91,6 +92,14 @@ final class Faults {
         faults.put("end the leader at a fail point", () -> endAtFailPoint(leader()));
         faults.put("delay a member at a fail point", () -> delayAtFailPoint(any()));
         faults.put("delay the leader at a fail point", () -> delayAtFailPoint(leader()));
+        if (!MemberProcess.isEtcd()) {
+            var disks = new DiskFaults(cluster, random);
+            diskFaults.put("empty the disk of a member", () -> disks.empty(any()));
+            diskFaults.put("empty the disk of the leader", () -> disks.empty(leader()));
+            diskFaults.put("flip bits in a store", () -> disks.damageStore(any()));
+            diskFaults.put("flip a bit in a log", () -> disks.damageLog(any()));
+            faults.putAll(diskFaults);
+        }
     }
 
     /** Returns how often each fault has happened. */
@@ -100,7 +109,18 @@ final class Faults {
 
     /** Causes one fault, and ends it again. */
     void one() throws InterruptedException, ExecutionException, TimeoutException {
-        var names = List.copyOf(faults.keySet());
+        oneOf(faults);
+    }
+
+    /** Damages the disk of a member, unless the program cannot repair that, and waits for the repair. */
+    void damageDisk() throws InterruptedException, ExecutionException, TimeoutException {
+        if (!diskFaults.isEmpty()) {
+            oneOf(diskFaults);
+        }
+    }
+
+    private void oneOf(Map<String, Fault> some) throws InterruptedException, ExecutionException, TimeoutException {
+        var names = List.copyOf(some.keySet());
         var name = names.get(random.nextInt(names.size()));
         happened.merge(name, 1, Integer::sum);
         narrator.tell(name);
@@ -115,7 +135,7 @@ final class Faults {
     }
 
     /**
-     * Simulates the loss of a member's disk: the member is removed and replaced by a new one, sometimes as a learner
+     * Simulates the loss of a machine: its member is removed and replaced by a new one, sometimes as a learner
      * first.
      */
     void replace() throws InterruptedException, ExecutionException, TimeoutException {
@@ -139,6 +159,7 @@ final class Faults {
                 REPLACEMENT_PATIENCE,
                 () -> Optional.of(cluster.add(cluster.alive().get(0), learner)));
         publish();
+        cluster.updateUnits();
         fresh.start();
         if (learner) {
             long id = cluster.idOf(fresh);

@@ -3,7 +3,9 @@ package org.kvorum.itests.process.cluster;
 
 import io.etcd.jetcd.Client;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +15,8 @@ import org.kvorum.itests.process.MemberProcess;
 
 /** A member of a cluster of processes, with a client that uses only this member. One thread at a time. */
 public final class ClusterMember implements AutoCloseable {
+    private static final int IN_METADATA_RECORD = 40;
+
     private final MemberProcess process;
     private Unit unit;
     private @Nullable Client client;
@@ -90,6 +94,44 @@ public final class ClusterMember implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Flips a bit in each copy of the text in the member's database, and returns whether there was one. */
+    public boolean damageStore(String text) {
+        var database = unit.dataDirectory().resolve("member/snap/db");
+        try {
+            var content = Files.readString(database, StandardCharsets.ISO_8859_1);
+            for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+                flip(database, at);
+            }
+            return content.contains(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Flips a bit in the last segment of the member's log, in a record that every start reads. */
+    public void damageLog() {
+        try (var files = Files.list(unit.dataDirectory().resolve("member/wal"))) {
+            var segments = files.filter(file -> file.toString().endsWith(".wal"));
+            flip(segments.max(Comparator.naturalOrder()).orElseThrow(), IN_METADATA_RECORD);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void flip(Path path, long position) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(position);
+            int old = file.read();
+            file.seek(position);
+            file.write(old ^ 1);
+        }
+    }
+
+    /** Returns whether a line of its log, since the start of its process, contains the text. */
+    public boolean hasLogged(String text) {
+        return process.log().stream().anyMatch(line -> line.contains(text));
     }
 
     /** Waits for a line of its log. */

@@ -218,6 +218,26 @@ public final class KvorumCluster implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits until the member has replaced itself: it has another id, and answers a linearizable read, which a learner
+     * does not.
+     */
+    public void awaitReplaced(ClusterMember member, long oldId) {
+        await(member.name() + " to vote under a new id", () -> {
+            long id = get(member.client().getKVClient().get(bytes("health"))).getHeader().getMemberId();
+            return Optional.of(id).filter(now -> now != oldId);
+        });
+        introduce();
+    }
+
+    /** Names the present members in {@code --initial-cluster} of all, as an operator does after a replacement. */
+    public void updateUnits() {
+        var all = members.stream()
+                .map(member -> member.name() + "=" + member.unit().peerUrl())
+                .collect(Collectors.joining(","));
+        members.forEach(member -> member.setUnit(member.unit().withInitialCluster(all, true)));
+    }
+
     /** Waits until all running members, including learners, have the same revision. */
     public void awaitSameRevision() {
         await("the same revision on all", () -> {

@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.process.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
+import static org.kvorum.itests.process.cluster.KvorumCluster.await;
+
+import io.etcd.jetcd.cluster.Member;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.process.MemberProcess;
+
+/** Three members with {@code --auto-repair}. They always start with the same flags, and no test mends anything. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class AutoRepairTest {
+    private static final String BALANCE = "balance=100";
+    private static final String READY = "ready to serve client requests";
+    private static final String WAITS = "waits";
+    private static final String STORE_REBUILT = "rebuild-store";
+
+    /** Several rounds of a member that waits for its repair. */
+    private static final Duration WHILE = Duration.ofSeconds(3);
+
+    @SuppressWarnings("NullAway.Init")
+    private KvorumCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        cluster = KvorumCluster.start(directory, 3, "--auto-repair", "--scrub-interval", "1s");
+        Asked.putSoon(cluster.member(0), "account", BALANCE);
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private void assertWhole() throws Exception {
+        cluster.awaitHealthy();
+        assertThat(cluster.list()).hasSize(3).noneMatch(Member::isLearner);
+        for (var member : cluster.members()) {
+            assertThat(Asked.read(member, "account")).isEqualTo(BALANCE);
+        }
+        Asked.assertSameHash(cluster);
+    }
+
+    @Test
+    void emptiedLeaderComesBackUnderANewIdWhileNoWriteFails() throws Exception {
+        var lost = cluster.awaitLeader();
+        long id = cluster.idOf(lost);
+        lost.kill();
+        lost.wipe();
+        cluster.awaitLeader();
+        var others = cluster.alive();
+        var done = new AtomicBoolean();
+        var writer = new FutureTask<>(() -> {
+            long writes = 0;
+            for (; !done.get(); writes++) {
+                Asked.put(others.get((int) (writes % 2)), "load/" + writes, "v");
+                MemberProcess.pause(Duration.ofMillis(10));
+            }
+            return writes;
+        });
+        new Thread(writer).start();
+
+        try {
+            lost.spawn();
+            cluster.awaitReplaced(lost, id);
+        } finally {
+            done.set(true);
+        }
+
+        long writes = writer.get();
+        assertThat(Asked.count(lost, "load/")).isPositive().isEqualTo(writes);
+        assertWhole();
+    }
+
+    @Test
+    void memberWithAFlippedBitInItsStoreKeepsItsId() throws Exception {
+        var member = cluster.anyBut(cluster.awaitLeader());
+        var ids = cluster.ids();
+
+        await("the value to be in the file", () -> Optional.of(member.damageStore(BALANCE)).filter(found -> found));
+
+        member.awaitLine(STORE_REBUILT, PATIENCE);
+        assertWhole();
+        assertThat(cluster.ids()).isEqualTo(ids);
+        assertThat(member.unit().dataDirectory().resolve("damaged")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void memberWithAFlippedBitInItsLogGetsANewId() throws Exception {
+        var member = cluster.anyBut(cluster.awaitLeader());
+        long id = cluster.idOf(member);
+
+        member.damageLog();
+
+        cluster.awaitReplaced(member, id);
+        assertWhole();
+    }
+
+    @Test
+    void impostorRemovesNobody(@TempDir Path directory) throws Exception {
+        var ids = cluster.ids();
+        var real = cluster.anyBut(cluster.awaitLeader()).unit();
+        var unit = new Unit(
+                real.name(), directory, cluster.freshHost(), real.peerUrl(), real.token(), real.initialCluster(), false, real.more());
+
+        try (var impostor = new ClusterMember(unit)) {
+            impostor.spawn();
+            impostor.awaitLine(WAITS, PATIENCE);
+            MemberProcess.pause(WHILE);
+
+            assertThat(impostor.hasLogged(READY)).isFalse();
+        }
+        assertThat(cluster.ids()).isEqualTo(ids);
+        assertWhole();
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void memberThatTheOperatorHasRemovedStaysOut() throws Exception {
+        var gone = cluster.anyBut(cluster.awaitLeader());
+        await("the removal", () -> {
+            cluster.remove(cluster.anyBut(gone), gone);
+            return Optional.of(true);
+        });
+        gone.process().awaitEnd(PATIENCE);
+        gone.wipe();
+
+        gone.spawn();
+        gone.awaitLine(WAITS, PATIENCE);
+        MemberProcess.pause(WHILE);
+
+        assertThat(gone.hasLogged(READY)).isFalse();
+        gone.kill();
+        assertThat(cluster.list()).hasSize(2);
+    }
+
+    @Test
+    void twoEmptyMembersStartNoSecondHistoryBesideAThirdThatIsDown(@TempDir Path directory) throws Exception {
+        try (var other = KvorumCluster.prepare(directory, 3, "--auto-repair")) {
+            var empty = other.members().subList(0, 2);
+            empty.forEach(ClusterMember::spawn);
+
+            for (var member : empty) {
+                await("a line that names only the third member", () -> member.process().log().stream()
+                        .filter(line -> line.contains(WAITS) && line.contains("m3"))
+                        .filter(line -> !line.contains("m1") && !line.contains("m2"))
+                        .findAny());
+            }
+            MemberProcess.pause(WHILE);
+
+            for (var member : empty) {
+                assertThat(member.hasLogged(READY)).isFalse();
+                assertThat(member.unit().dataDirectory().resolve("member/wal")).doesNotExist();
+            }
+        }
+    }
+}
