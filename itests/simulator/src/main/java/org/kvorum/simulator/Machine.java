@@ -503,6 +503,7 @@ final class Machine {
                 "--force-new-cluster=" + forcing,
                 "--snapshot-count=" + scenario.get(Scenario.SNAPSHOT_COUNT),
                 "--snapshot-catchup-entries=" + scenario.get(Scenario.CATCH_UP_ENTRIES),
+                "--scrub-interval=" + scenario.get(Scenario.SCRUB_INTERVAL).toMillis() + "ms",
                 "--max-wals=2",
                 "--max-snapshots=2",
                 "--storage-engine=" + (scenario.get(Scenario.DURABLE_ENGINE) ? "bbolt" : "memory"),

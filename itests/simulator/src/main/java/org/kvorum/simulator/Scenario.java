@@ -64,6 +64,7 @@ public final class Scenario {
     static final Choice<Integer> CATCH_UP_ENTRIES = oneOf("catch-up entries", 1, 5, 30);
     static final Choice<Integer> SEGMENT_BYTES = oneOf("segment bytes", 8 << 10, 32 << 10, 128 << 10);
     static final Choice<Duration> BATCH_INTERVAL = millis("batch interval", 5, 100, 2000);
+    static final Choice<Duration> SCRUB_INTERVAL = millis("scrub interval", 0, 1000, 5000);
     static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);
     static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
 
@@ -128,6 +129,7 @@ public final class Scenario {
             CATCH_UP_ENTRIES,
             SEGMENT_BYTES,
             BATCH_INTERVAL,
+            SCRUB_INTERVAL,
             PRE_VOTE,
             STRICT_RECONFIG,
             QUOTA_BYTES,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import static org.kvorum.simulator.Scenario.SCRUB_INTERVAL;
 import static org.kvorum.simulator.Fault.BLACKOUT;
 import static org.kvorum.simulator.Fault.DELAY;
 import static org.kvorum.simulator.Fault.ENGINE_SWITCH;
@@ -706,6 +707,8 @@ enum Mutant implements Sabotage {
      * The database is trusted without a checksum, so a flipped bit in a child pointer or in a record changes the keys.
      */
     DATABASE_WITHOUT_CHECKSUM(faults(WRONG_BYTES)
+            // A scrub would only notice that the mutant changes the meta page.
+            .and(SCRUB_INTERVAL, Duration.ZERO)
             .and(MEMBERS, 2)
             .and(CALM, Duration.ofMillis(300))
             .and(ASKS, Mixture.PUTS)
