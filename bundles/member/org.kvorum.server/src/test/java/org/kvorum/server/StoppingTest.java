@@ -33,7 +33,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.wal.Wal;
-import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalRecovery;
@@ -341,11 +341,6 @@ final class StoppingTest {
         }
 
         @Override
-        public List<WalSnapshot> validSnapshots(Disk disk, WalOptions options) throws IOException {
-            return wals.validSnapshots(disk, options);
-        }
-
-        @Override
         public Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException {
             return wals.newestSnapshot(disk, options, upTo);
         }
@@ -376,7 +371,7 @@ final class StoppingTest {
     /** A log that fails when it is closed. */
     private record UnclosableWal(Wal wal) implements Wal {
         @Override
-        public ScrubPass scrub(Consumer<WalException> obsolete) throws IOException {
+        public ScrubPass scrub(Consumer<DamagedLogException> obsolete) throws IOException {
             return wal.scrub(obsolete);
         }
 

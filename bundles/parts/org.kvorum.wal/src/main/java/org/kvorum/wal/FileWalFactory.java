@@ -94,12 +94,6 @@ public final class FileWalFactory implements WalFactory {
     }
 
     @Override
-    public List<WalSnapshot> validSnapshots(Disk disk, WalOptions options) throws IOException {
-        var directory = options.walDirectory();
-        return committedSnapshots(disk, directory, SegmentName.listAll(disk, directory));
-    }
-
-    @Override
     public Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException {
         var directory = options.walDirectory();
         var names = SegmentName.listAll(disk, directory);
@@ -116,7 +110,7 @@ public final class FileWalFactory implements WalFactory {
         return Optional.empty();
     }
 
-    private static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names)
+    static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names)
             throws IOException {
         try (var reader = new LogReader(disk, directory, names)) {
             var content = new LogContent(reader, WalSnapshot.START);

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
@@ -24,7 +24,7 @@ final class LogScrub implements ScrubPass {
     private final WalOptions options;
     private final Bytes metadata;
     private final SegmentLocks locks;
-    private final Consumer<WalException> obsolete;
+    private final Consumer<DamagedLogException> obsolete;
     private final SegmentName last;
     private final long lastBytes;
     private final Queue<SegmentName> segments = new ArrayDeque<>();
@@ -42,7 +42,7 @@ final class LogScrub implements ScrubPass {
             Bytes metadata,
             SegmentLocks locks,
             FileWal.Newest newest,
-            Consumer<WalException> obsolete)
+            Consumer<DamagedLogException> obsolete)
             throws IOException {
         this.disk = disk;
         this.options = options;
@@ -76,8 +76,8 @@ final class LogScrub implements ScrubPass {
         try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
             return read(name, reader, bytesMax);
         } catch (NoSuchFileException e) {
-            found(name, new WalException("log file " + path(name) + " is missing; " + LogReader.REMEDY));
-        } catch (WalException e) {
+            found(name, new DamagedLogException("log file " + path(name) + " is missing; " + LogReader.REMEDY));
+        } catch (DamagedLogException e) {
             found(name, e);
         }
         segments.remove();
@@ -93,7 +93,7 @@ final class LogScrub implements ScrubPass {
         previous = null;
         if (before != null && before.sequence() + 1 == name.sequence() && reader.crc() != crc) {
             var finding = "log file " + path(before) + " does not end with the checksum with which " + name + " begins";
-            found(before, new WalException(finding + "; " + LogReader.REMEDY));
+            found(before, new DamagedLogException(finding + "; " + LogReader.REMEDY));
         }
         var content = new LogContent(reader, WalSnapshot.START);
         boolean more = true;
@@ -115,7 +115,7 @@ final class LogScrub implements ScrubPass {
     }
 
     /** Throws the damage if a start would read the segment. A segment that was purged meanwhile is not damaged. */
-    private void found(SegmentName name, WalException damage) throws IOException {
+    private void found(SegmentName name, DamagedLogException damage) throws IOException {
         if (locks.names().contains(name)) {
             throw damage;
         }

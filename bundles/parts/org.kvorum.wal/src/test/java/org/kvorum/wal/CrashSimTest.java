@@ -157,7 +157,7 @@ final class CrashSimTest {
         }
 
         private void recover() throws IOException {
-            var valid = log.factory.validSnapshots(log.disk, log.options);
+            var valid = LogFixture.validSnapshots(log.disk, log.options);
             var newest = valid.get(valid.size() - 1);
             assertThat(newest.index()).isGreaterThanOrEqualTo(snapshot.index());
             var recovery = log.open(newest);

@@ -249,7 +249,7 @@ final class DamageTest {
     void tornSegmentIsKeptAsBroken() throws IOException {
         var torn = Arrays.copyOf(whole, end() - 1);
         LogFixture.write(log.disk, SEGMENT, torn);
-        assertThat(log.factory.validSnapshots(log.disk, log.options)).hasSize(1);
+        assertThat(LogFixture.validSnapshots(log.disk, log.options)).hasSize(1);
         log.open().wal().close();
         assertThat(LogFixture.read(log.disk, SEGMENT))
                 .as("unchanged until the first sync")
@@ -277,7 +277,7 @@ final class DamageTest {
                 .isInstanceOf(WalException.class)
                 .hasMessageContaining(SEGMENT.toString())
                 .hasMessageContaining("not the last file");
-        assertThatThrownBy(() -> log.factory.validSnapshots(log.disk, log.options))
+        assertThatThrownBy(() -> LogFixture.validSnapshots(log.disk, log.options))
                 .isInstanceOf(WalException.class);
     }
 

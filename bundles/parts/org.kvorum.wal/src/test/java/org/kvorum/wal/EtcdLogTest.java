@@ -43,7 +43,7 @@ final class EtcdLogTest {
 
     @Test
     void isReadToItsLastEntry() throws IOException {
-        var valid = log.factory.validSnapshots(log.disk, log.options);
+        var valid = LogFixture.validSnapshots(log.disk, log.options);
         assertThat(valid).hasSize(2).startsWith(WalSnapshot.START);
         assertThat(valid.get(1).index()).isEqualTo(0x15);
         assertThat(valid.get(1).confState().voters()).hasSize(1);

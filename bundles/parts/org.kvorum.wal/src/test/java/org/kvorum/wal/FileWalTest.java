@@ -33,7 +33,7 @@ final class FileWalTest {
         assertThat(recovery.metadata()).isEqualTo(LogFixture.METADATA);
         assertThat(recovery.entries()).isEmpty();
         assertThat(recovery.hardState()).isEqualTo(HardState.EMPTY);
-        assertThat(log.factory.validSnapshots(log.disk, log.options)).containsExactly(WalSnapshot.START);
+        assertThat(LogFixture.validSnapshots(log.disk, log.options)).containsExactly(WalSnapshot.START);
     }
 
     @Test
@@ -125,7 +125,7 @@ final class FileWalTest {
         }
         assertThat(log.disk.list(LogFixture.SNAP))
                 .containsExactly("0000000000000001-0000000000000008.snap", "0000000000000001-000000000000000c.snap");
-        var valid = log.factory.validSnapshots(log.disk, log.options);
+        var valid = LogFixture.validSnapshots(log.disk, log.options);
         var atEight = new WalSnapshot(8, 1, LogFixture.VOTERS);
         assertThat(valid).containsExactly(WalSnapshot.START, atEight);
         assertThat(log.factory.newestSnapshot(log.disk, log.options, 11)).contains(atEight);
@@ -165,7 +165,7 @@ final class FileWalTest {
         }
         assertThat(log.segments()).hasSizeGreaterThan(2);
         for (long upTo : List.of(0L, 19L, 20L, 29L, 30L, 100L)) {
-            var expected = log.factory.validSnapshots(log.disk, log.options).stream()
+            var expected = LogFixture.validSnapshots(log.disk, log.options).stream()
                     .filter(snapshot -> snapshot.index() <= upTo)
                     .reduce((older, newer) -> newer);
             assertThat(log.factory.newestSnapshot(log.disk, log.options, upTo))
@@ -194,7 +194,7 @@ final class FileWalTest {
             assertThat(log.segments()).hasSize(3);
         }
         var snapshot = new WalSnapshot(80, 1, LogFixture.VOTERS);
-        assertThat(log.factory.validSnapshots(log.disk, log.options)).endsWith(snapshot);
+        assertThat(LogFixture.validSnapshots(log.disk, log.options)).endsWith(snapshot);
         assertThat(log.factory.newestSnapshot(log.disk, log.options, 80)).contains(snapshot);
         assertThat(log.open(snapshot).entries()).isEqualTo(LogFixture.entries(1, 81, 20, 1000));
     }
@@ -232,7 +232,7 @@ final class FileWalTest {
                 .isInstanceOf(WalException.class)
                 .hasMessageContaining("a log file is missing")
                 .hasMessageContaining("restore");
-        assertThatThrownBy(() -> log.factory.validSnapshots(log.disk, log.options))
+        assertThatThrownBy(() -> LogFixture.validSnapshots(log.disk, log.options))
                 .isInstanceOf(WalException.class);
         log.disk.delete(LogFixture.WAL.resolve(log.segments().get(0)));
         assertThatThrownBy(log::open).isInstanceOf(WalException.class).hasMessageContaining("index 0");

@@ -59,6 +59,12 @@ final class LogFixture {
         return factory.open(disk, options, start);
     }
 
+    /** Reads the whole log, and returns its committed snapshot records, oldest first. */
+    static List<WalSnapshot> validSnapshots(Disk disk, WalOptions options) throws IOException {
+        var directory = options.walDirectory();
+        return FileWalFactory.committedSnapshots(disk, directory, SegmentName.listAll(disk, directory));
+    }
+
     static Snapshot snapshot(long index, long term) {
         return new Snapshot(index, term, VOTERS, Bytes.utf8("state at " + index));
     }

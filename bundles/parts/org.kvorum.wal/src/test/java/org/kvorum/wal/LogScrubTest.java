@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.wal.Wal;
-import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.raft.HardState;
 
 final class LogScrubTest {
     private final LogFixture log = new LogFixture();
-    private final List<WalException> obsolete = new ArrayList<>();
+    private final List<DamagedLogException> obsolete = new ArrayList<>();
     private long index;
 
     private Wal filled(int batches) throws IOException {
@@ -77,7 +77,7 @@ final class LogScrubTest {
             boolean found;
             try (var wal = log.open().wal()) {
                 flip(segment(number), bit / 8, bit % 8);
-                found = catchThrowable(() -> scrub(wal)) instanceof WalException;
+                found = catchThrowable(() -> scrub(wal)) instanceof DamagedLogException;
             }
             if (catchThrowable(() -> log.open().wal().close()) != null) {
                 assertThat(found).as("bit %d", bit).isTrue();
@@ -94,7 +94,7 @@ final class LogScrubTest {
             try (var file = log.disk.openForWriting(segment(0))) {
                 file.write(ByteBuffer.allocate(4096), 4096);
             }
-            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(WalException.class);
+            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(DamagedLogException.class);
         }
     }
 
@@ -109,7 +109,7 @@ final class LogScrubTest {
             assertThatThrownBy(() -> scrub(wal)).hasMessageContaining("does not end with the checksum");
 
             log.disk.delete(segment(0));
-            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(WalException.class).hasMessageContaining("is missing");
+            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(DamagedLogException.class).hasMessageContaining("is missing");
         }
     }
 

@@ -51,7 +51,7 @@ final class RealDiskTest {
             assertThat(wal.purge()).isPositive();
         }
         var start = new WalSnapshot(30, 1, LogFixture.VOTERS);
-        assertThat(factory.validSnapshots(disk, options)).containsExactly(start);
+        assertThat(LogFixture.validSnapshots(disk, options)).containsExactly(start);
         var recovery = factory.open(disk, options, start);
         assertThat(recovery.entries()).isEqualTo(LogFixture.entries(1, 31, 10, 900));
         recovery.wal().append(LogFixture.entries(1, 41, 2, 900), null);

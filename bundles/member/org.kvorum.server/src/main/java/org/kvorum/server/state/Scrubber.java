@@ -13,7 +13,7 @@ import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.DamagedLogException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,12 +56,12 @@ public final class Scrubber {
     @FunctionalInterface
     public interface Source {
         /** @param harmless receives damage in files that the member does not need */
-        ScrubPass begin(Consumer<WalException> harmless) throws IOException;
+        ScrubPass begin(Consumer<DamagedLogException> harmless) throws IOException;
     }
 
     /**
      * @param interval the time from the start of one pass to the next; zero for no passes
-     * @param damaged receives a {@link DamagedStoreException}, or an exception whose cause is a {@link WalException}
+     * @param damaged receives a {@link DamagedStoreException}, or an exception whose cause is a {@link DamagedLogException}
      */
     public Scrubber(
             EventLoop loop, Environment environment, Metrics metrics, Duration interval, Consumer<RuntimeException> damaged) {
@@ -114,7 +114,7 @@ public final class Scrubber {
             var part = parts.get(next);
             try {
                 loop.schedule(step(part), this::step);
-            } catch (WalException e) {
+            } catch (DamagedLogException e) {
                 errors.add(1, part.name());
                 damaged.accept(new UncheckedIOException(e.getMessage(), e));
             } catch (DamagedStoreException e) {

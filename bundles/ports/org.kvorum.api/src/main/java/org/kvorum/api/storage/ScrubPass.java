@@ -22,7 +22,7 @@ public interface ScrubPass {
      * @param bytesMax the step ends with the record that reaches this size
      * @return the number of bytes that were verified
      * @throws DamagedStoreException if a store is damaged
-     * @throws IOException if a file cannot be read; a {@code WalException} if a log is damaged
+     * @throws IOException if a file cannot be read; a {@code DamagedLogException} if a log is damaged
      */
     long step(long bytesMax) throws IOException;
 }

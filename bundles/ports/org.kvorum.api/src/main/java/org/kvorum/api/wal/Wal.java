@@ -53,11 +53,11 @@ public interface Wal extends Closeable {
 
     /**
      * Begins a pass over all that has been written so far. Any thread may call this method and use the pass, also
-     * during other calls. A step throws {@link WalException} for damage in a segment that a start would read.
+     * during other calls. A step throws {@link DamagedLogException} for a segment that a start would read.
      *
      * @param obsolete receives the damage in older segments; the pass then continues with the next segment
      */
-    ScrubPass scrub(Consumer<WalException> obsolete) throws IOException;
+    ScrubPass scrub(Consumer<DamagedLogException> obsolete) throws IOException;
 
     /** Syncs and closes the log. */
     @Override

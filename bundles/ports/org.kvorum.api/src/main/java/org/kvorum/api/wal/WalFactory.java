@@ -35,13 +35,6 @@ public interface WalFactory {
             throws IOException;
 
     /**
-     * Returns the snapshot records with a committed index, oldest first. Reads the whole log.
-     *
-     * @throws WalException if the log is damaged in another place than its end
-     */
-    List<WalSnapshot> validSnapshots(Disk disk, WalOptions options) throws IOException;
-
-    /**
      * Returns the newest snapshot record with a committed index not above {@code upTo}. Reads only the necessary
      * segments, usually just the last one.
      *
