@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,17 +21,24 @@ import org.kvorum.simulator.Damage.Kind;
 /**
  * Damages the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or answer
  * with errors; all other checks stay in force. The operator then replaces the member, or puts the undamaged data back.
+ *
+ * <p>With {@code --auto-repair}, any minority may be damaged at a time, and there is no operator. Only damage that a
+ * member has not noticed is taken back, so that the next one can follow.
  */
 final class Damages {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
     private static final int LOOKS_MAX = 10;
     private static final int CHOICES_MAX = 8;
+    private static final int EMPTIED_MAX = 5;
 
     private final World world;
     private final Reshaping reshaping;
     private final Dice dice;
     private final Map<String, Map<Path, Bytes>> copies = new HashMap<>();
-    private @Nullable Case open;
+    private final Map<Machine, Case> open = new LinkedHashMap<>();
+    private final Map<Machine, Map<Path, Bytes>> misplaced = new LinkedHashMap<>();
+    private final boolean unaided;
+    private int emptied;
 
     /** One member from its damage to its repair. */
     private static final class Case {
@@ -40,12 +50,19 @@ final class Damages {
         /** Whether the member has run with the damage. */
         boolean ran;
 
+        /** Whether all files are lost. */
+        boolean empty;
+
+        /** The member's id and its newest folder of damaged files before the damage. A repair changes one of them. */
+        final String before;
+
         boolean replacing;
         int looks;
 
         Case(Machine machine, List<Kind> kinds) {
             this.machine = machine;
             this.kinds = kinds;
+            this.before = markOf(machine);
         }
     }
 
@@ -53,6 +70,7 @@ final class Damages {
         this.world = world;
         this.reshaping = reshaping;
         this.dice = world.dice("damage");
+        this.unaided = world.scenario().get(Scenario.AUTO_REPAIR);
     }
 
     /** Copies the files of all members, so that there are older ones later. */
@@ -64,10 +82,10 @@ final class Damages {
 
     /** Ends the process, and damages a file before its next start. */
     void atRest(Machine machine, Kind... kinds) {
-        if (open != null || machine.member().isEmpty() || machine.mayFail()) {
+        if (!mayStrike(machine)) {
             return;
         }
-        open = new Case(machine, List.of(kinds));
+        open.put(machine, new Case(machine, List.of(kinds)));
         switch (dice.below(4)) {
             case 0 -> world.kill(machine);
             case 1 -> world.crash(machine);
@@ -76,14 +94,110 @@ final class Damages {
         world.loop().schedule(dice.millis(5, 1000), () -> world.start(machine));
     }
 
+    private boolean mayStrike(Machine machine) {
+        return open.size() < (unaided ? (world.machines().size() - 1) / 2 : 1)
+                && !open.containsKey(machine)
+                && misplaced.isEmpty()
+                && machine.member().isPresent()
+                && !machine.mayFail()
+                && (!unaided || open.keySet().containsAll(world.machines().stream().filter(each -> !isWhole(each)).toList()));
+    }
+
+    /** Returns whether a member votes, and all members that run know it. One that is down may still be a learner. */
+    private boolean isWhole(Machine machine) {
+        var id = machine.lastId();
+        return world.machines().stream()
+                .filter(each -> each == machine || !open.containsKey(each))
+                .allMatch(each -> each.lastMembers().stream().anyMatch(listed -> listed.id() == id && !listed.learner() && !listed.name().isEmpty()));
+    }
+
+    /** Ends the process, and deletes all its files. */
+    void empty(Machine machine) {
+        if (!unaided || EMPTIED_MAX <= emptied || !(open.containsKey(machine) || mayStrike(machine))) {
+            return;
+        }
+        emptied++;
+        world.trace().add(() -> machine.name() + " loses all files");
+        world.trace().count(open.containsKey(machine) ? "disks emptied during a repair" : "disks emptied");
+        var begun = new Case(machine, List.of());
+        begun.empty = true;
+        open.put(machine, begun);
+        world.crash(machine);
+        machine.setFiles(Map.of());
+        machine.setDamaged(true);
+        machine.complain();
+        world.loop().schedule(dice.millis(5, 1000), () -> world.start(machine));
+        world.loop().schedule(LOOK_INTERVAL, () -> look(begun));
+    }
+
+    /** Starts a majority on empty disks, perhaps while the others are down. They must wait, and found no cluster. */
+    void misplaceDisks() {
+        var machines = new ArrayList<>(world.machines());
+        if (!unaided || !open.isEmpty() || !machines.stream().allMatch(this::mayStrike) || dice.chance(0.7)) {
+            return;
+        }
+        world.trace().count("majorities without their disks");
+        while (misplaced.size() <= world.machines().size() / 2) {
+            var machine = machines.remove(dice.below(machines.size()));
+            world.trace().add(() -> machine.name() + " starts without its disk");
+            world.crash(machine);
+            misplaced.put(machine, machine.files());
+            machine.setFiles(Map.of());
+        }
+        misplaced.keySet().forEach(world::start);
+        if (dice.chance(0.5)) {
+            machines.forEach(world::kill);
+        }
+        world.loop().schedule(dice.millis(2000, 6000), this::returnDisks);
+    }
+
+    private void returnDisks() {
+        if (misplaced.isEmpty()) {
+            return;
+        }
+        misplaced.forEach((machine, files) -> {
+            if (machine.process().isPresent()) {
+                world.violation("repair", machine.name() + " runs on an empty disk, although the cluster has a history");
+            }
+            world.crash(machine);
+            machine.setFiles(files);
+        });
+        misplaced.clear();
+        world.machines().forEach(world::start);
+    }
+
+    private static String markOf(Machine machine) {
+        var aside = machine.environment().disk().files().stream()
+                .filter(path -> path.startsWith("/data/damaged"))
+                .map(path -> path.getName(2).toString())
+                .max(Comparator.naturalOrder());
+        return machine.lastId() + " " + aside.orElse("");
+    }
+
+    /** Ends a case when the member has repaired itself. */
+    private void lookForRepair(Case now) {
+        var member = now.machine.member().filter(each -> each.joined().isDone() && each.fault().isEmpty());
+        if (member.isPresent() && isWhole(now.machine) && !markOf(now.machine).equals(now.before)) {
+            boolean sameId = now.before.startsWith(now.machine.lastId() + " ");
+            world.trace().add(() -> now.machine.name() + " is repaired");
+            world.trace().count(sameId ? "stores rebuilt" : "members that replaced themselves");
+            if (1 < open.size()) {
+                world.trace().count("repairs while another member is damaged");
+            }
+            now.machine.setDamaged(false);
+            copies.remove(now.machine.name());
+            open.remove(now.machine);
+        }
+    }
+
     void whileRunning(Machine machine) {
-        if (open == null && machine.member().isPresent() && !machine.mayFail()) {
+        if (mayStrike(machine)) {
             choice(machine)
                     .of(dice.oneOf(List.of(Kind.FLIPPED_BIT, Kind.LOST_WRITE, Kind.MISPLACED_WRITE)), Database.FILE)
                     .ifPresent(damage -> {
                         var begun = new Case(machine, List.of());
                         begun.ran = true;
-                        open = begun;
+                        open.put(machine, begun);
                         inflict(begun, damage);
                     });
         }
@@ -91,8 +205,8 @@ final class Damages {
 
     /** Called before each start; returns whether the member may start. */
     boolean allowsStart(Machine machine) {
-        var now = open;
-        if (now == null || now.machine != machine) {
+        var now = open.get(machine);
+        if (now == null || now.empty) {
             return true;
         }
         if (now.damage == null) {
@@ -104,15 +218,15 @@ final class Damages {
             if (dice.chance(0.5)) {
                 copies.put(machine.name(), machine.files());
             }
-            damage.ifPresentOrElse(chosen -> inflict(now, chosen), () -> open = null);
+            damage.ifPresentOrElse(chosen -> inflict(now, chosen), () -> open.remove(machine));
         }
         return !now.replacing;
     }
 
     /** Called after each successful start. */
     void started(Machine machine) {
-        var now = open;
-        if (now != null && now.machine == machine) {
+        var now = open.get(machine);
+        if (now != null && !now.empty) {
             now.ran = true;
             world.trace().count("starts in spite of damage");
         }
@@ -144,17 +258,20 @@ final class Damages {
     }
 
     private void look(Case now) {
-        if (open != now) {
+        if (open.get(now.machine) != now) {
             return;
         }
         world.loop().schedule(LOOK_INTERVAL, () -> look(now));
         var leader = world.leader().filter(machine -> machine != now.machine).flatMap(Machine::member);
-        if (now.replacing) {
+        if (unaided && now.machine.hasComplained()) {
+            now.machine.complain();
+            lookForRepair(now);
+        } else if (now.replacing) {
             if (leader.isPresent() && reshaping.expel(leader.get(), now.machine)) {
                 world.trace().count("damaged members replaced");
                 world.retire(now.machine);
                 reshaping.add(leader.get(), dice.chance(0.5));
-                open = null;
+                open.remove(now.machine);
             }
         } else if (now.machine.hasComplained()
                 && leader.filter(member -> 3 <= Reshaping.voters(member)).isPresent()
@@ -162,16 +279,25 @@ final class Damages {
             now.replacing = true;
             world.kill(now.machine);
         } else if (now.machine.hasComplained() || LOOKS_MAX < ++now.looks) {
-            mend();
+            mend(now);
+        }
+    }
+
+    /** Ends the faults: puts the undamaged data back, unless a member is to repair itself. */
+    void mend() {
+        returnDisks();
+        for (var now : List.copyOf(open.values())) {
+            if (!unaided || !now.machine.hasComplained()) {
+                mend(now);
+            }
         }
     }
 
     /** Puts the undamaged data back, and restarts the member. */
-    void mend() {
-        var now = open;
-        open = null;
-        var damage = now == null ? null : now.damage;
-        if (now == null || damage == null) {
+    private void mend(Case now) {
+        open.remove(now.machine);
+        var damage = now.damage;
+        if (damage == null) {
             return;
         }
         world.trace().add(() -> now.machine.name() + " is mended");

@@ -47,6 +47,10 @@ public enum Fault {
     WRONG_FILE,
     /** A page of the database is damaged while the member runs. */
     WRONG_PAGE,
+    /** All files of a member are lost, also again during its repair. Only with {@code --auto-repair}. */
+    EMPTY_DISK,
+    /** A majority starts without its disks, and gets them back later. Only with {@code --auto-repair}. */
+    MISPLACED_DISKS,
     /** The wall clock jumps. */
     CLOCK_JUMP,
     /** Leadership is transferred. */

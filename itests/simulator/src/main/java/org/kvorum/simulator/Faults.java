@@ -245,6 +245,8 @@ final class Faults {
             case WRONG_FILE ->
                 damages.atRest(machine, Kind.SHORT_FILE, Kind.MISSING_FILE, Kind.MISSING_FILE, Kind.OLDER_FILE);
             case WRONG_PAGE -> damages.whileRunning(machine);
+            case EMPTY_DISK -> damages.empty(machine);
+            case MISPLACED_DISKS -> damages.misplaceDisks();
             case CLOCK_JUMP ->
                 machine.environment()
                         .setWallClockOffset(dice.chance(0.5) ? Duration.ZERO : dice.millis(-3_600_000, 3_600_000));

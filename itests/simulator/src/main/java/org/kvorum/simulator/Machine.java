@@ -16,9 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.discovery.DiscoveredCluster;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RestartException;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
@@ -39,6 +44,8 @@ import org.kvorum.env.sim.SimEnvironment;
 import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.mvcc.MvccStoreFactory;
 import org.kvorum.policy.FilePolicyFactory;
+import org.kvorum.repair.AutoRepairFactory;
+import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
 import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
@@ -74,9 +81,13 @@ final class Machine {
 
     private final List<CompletableFuture<Void>> defragmentations = new ArrayList<>();
 
+    /** The process, from its start to its end. With {@code --auto-repair}, it may have no running member. */
+    private @Nullable MemberStart started;
+
     private @Nullable RunningMember running;
     private Optional<Member> process = Optional.empty();
     private @Nullable Throwable broken;
+    private @Nullable Throwable refusal;
     private int incarnation;
     private double hiccups;
     private boolean hasServed;
@@ -143,12 +154,12 @@ final class Machine {
     }
 
     boolean isRunning() {
-        return running != null;
+        return started != null;
     }
 
     /** Returns whether the process of this incarnation still runs. */
     boolean runs(int which) {
-        return running != null && incarnation == which;
+        return started != null && incarnation == which;
     }
 
     /** Returns the member if it serves clients. */
@@ -159,6 +170,16 @@ final class Machine {
         }
         hasServed = true;
         return process;
+    }
+
+    /** Returns the id of the member that has run last; 0 if there was none. */
+    long lastId() {
+        return process.map(Member::memberId).orElse(0L);
+    }
+
+    /** Returns the member list of the member that has run last. */
+    List<MemberInfo> lastMembers() {
+        return process.map(member -> member.cluster().members()).orElse(List.of());
     }
 
     /** Returns the member, whether it serves clients or not. */
@@ -184,35 +205,71 @@ final class Machine {
         disk.forgetFailures();
         trace.add(() -> name + " starts");
         var before = damaged ? files() : Map.<Path, Bytes>of();
-        try {
-            var started = RunningMember.start(parts(), settings(), this::failed);
-            running = started;
-            process = Optional.of(run.sabotage.on(started));
-            forcing = false;
-            return Optional.empty();
-        } catch (PowerFailure e) {
-            crash();
-            return Optional.empty();
-        } catch (StartException | StorageException e) {
-            boolean powerless = environment.disk().isPowerOff();
-            if (powerless) {
-                crash();
-            } else {
-                kill();
+        var settings = settings();
+        var founders = new DiscoveredCluster(
+                settings.get(Setting.INITIAL_CLUSTER), settings.get(Setting.INITIAL_CLUSTER_TOKEN));
+        started = MemberStart.begin(
+                parts(),
+                settings,
+                request -> CompletableFuture.completedFuture(founders),
+                () -> RepairRules.checked(run, network, this, run.sabotage.on(new AutoRepairFactory())),
+                this::failed);
+        refusal = null;
+        follow(started);
+        var reason = refusal;
+        return reason == null ? Optional.empty() : refused(reason, before);
+    }
+
+    private void follow(MemberStart start) {
+        var unused = start.ready().exceptionally(failure -> {
+            if (start.equals(started)) {
+                refusal = Futures.unwrap(failure);
             }
-            trace.add(() -> name + " does not start: " + e.getMessage());
-            if (powerless || disk.hasFailed()) {
-                return Optional.empty();
-            }
-            if (damaged) {
-                complained = true;
-                trace.count("starts refused for damage");
-                return changeOf(before)
-                        .map(path -> name + " has changed " + path + " in a start that it refused: " + e.getMessage());
-            }
-            // A joining member may start too early, or find a different member list.
-            return !hasServed && !founder ? Optional.empty() : Optional.of(name + " does not start: " + e.getMessage());
+            return null;
+        });
+    }
+
+    /** Returns whether the process has just begun to run a member. */
+    boolean hasNewMember() {
+        if (started == null || running != null) {
+            return false;
         }
+        running = started.running().orElse(null);
+        if (running == null) {
+            return false;
+        }
+        process = Optional.of(run.sabotage.on(running));
+        forcing = false;
+        if (healed) {
+            running.reconfigure(settings());
+        }
+        return true;
+    }
+
+    /** Ends a process whose start has failed; returns the reason if there is no injected fault. */
+    private Optional<String> refused(Throwable reason, Map<Path, Bytes> before) {
+        boolean powerless = environment.disk().isPowerOff();
+        if (powerless) {
+            crash();
+        } else {
+            kill();
+        }
+        trace.add(() -> name + " does not start: " + reason.getMessage());
+        if (powerless || disk.hasFailed()) {
+            return Optional.empty();
+        }
+        if (!(reason instanceof StartException || reason instanceof StorageException)
+                || scenario.get(Scenario.AUTO_REPAIR)) {
+            return Optional.of(name + " does not start: " + World.stack(reason));
+        }
+        if (damaged) {
+            complained = true;
+            trace.count("starts refused for damage");
+            return changeOf(before)
+                    .map(path -> name + " has changed " + path + " in a start that it refused: " + reason.getMessage());
+        }
+        // A joining member may start too early, or find a different member list.
+        return !hasServed && !founder ? Optional.empty() : Optional.of(name + " does not start: " + reason.getMessage());
     }
 
     private Optional<Path> changeOf(Map<Path, Bytes> before) {
@@ -229,20 +286,41 @@ final class Machine {
         }
     }
 
-    /** Cleans up after a member that has ended; returns the cause if it was unexpected. */
-    Optional<Throwable> bury() {
+    /** Cleans up after a member that has ended, or restarts it for its repair; returns the cause if it was unexpected. */
+    Optional<String> bury() {
         if (environment.disk().isPowerOff()) {
             crash();
             return Optional.empty();
         }
+        var reason = refusal;
+        if (reason != null) {
+            return refused(reason, Map.of());
+        }
         var cause = broken;
-        if (cause == null || running == null) {
+        var old = started;
+        if (cause == null || old == null) {
+            return Optional.empty();
+        }
+        complained |= damaged;
+        if (cause instanceof RestartException && damaged) {
+            restart(old);
             return Optional.empty();
         }
         kill();
         removed |= isRemoval(cause);
-        complained |= damaged;
-        return mayFail() || removed ? Optional.empty() : Optional.of(cause);
+        return mayFail() || removed ? Optional.empty() : Optional.of(name + " broke: " + World.stack(cause));
+    }
+
+    private void restart(MemberStart old) {
+        trace.count("restarts for a repair");
+        network.processEnded(name, false);
+        incarnation++;
+        started = null;
+        running = null;
+        defragmentations.clear();
+        started = old.restart();
+        broken = null;
+        follow(started);
     }
 
     /** Returns whether the member has ended because it was removed. */
@@ -257,6 +335,7 @@ final class Machine {
     /** Kills the process; the disk keeps all written data. */
     void kill() {
         trace.add(() -> name + " is dead");
+        started = null;
         running = null;
         environment.kill();
     }
@@ -264,6 +343,7 @@ final class Machine {
     /** Simulates a power failure. */
     void crash() {
         trace.add(() -> name + " has no power");
+        started = null;
         running = null;
         disk.keepPower();
         environment.crash();
@@ -292,6 +372,7 @@ final class Machine {
             trace.add(() -> name + " stops");
             trace.count("orderly stops");
             // The member is no longer running for others while it writes its last data.
+            started = null;
             running = null;
             try {
                 // A stop is the handover, which is done, and this.
@@ -404,6 +485,21 @@ final class Machine {
         return content != null && used ? new Database(content).bytes() : 0;
     }
 
+    /** Replaces all files. */
+    void setFiles(Map<Path, Bytes> files) {
+        environment.disk().files().forEach(path -> environment.disk().setContent(path, null));
+        files.forEach((path, content) -> environment.disk().setContent(path, content.toByteArray()));
+    }
+
+    /** Records that the member waits for a repair. */
+    void complain() {
+        complained = true;
+    }
+
+    boolean isDamaged() {
+        return damaged;
+    }
+
     /** Declares whether one of its files is damaged. */
     void setDamaged(boolean now) {
         damaged = now;
@@ -512,6 +608,7 @@ final class Machine {
                 "--backend-batch-interval="
                         + scenario.get(Scenario.BATCH_INTERVAL).toMillis() + "ms",
                 "--quota-backend-bytes=" + (healed ? 0 : scenario.get(Scenario.QUOTA_BYTES)),
+                "--auto-repair=" + scenario.get(Scenario.AUTO_REPAIR),
                 "--pre-vote=" + scenario.get(Scenario.PRE_VOTE),
                 "--strict-reconfig-check=" + scenario.get(Scenario.STRICT_RECONFIG),
                 "--watch-progress-notify-interval=2s"));

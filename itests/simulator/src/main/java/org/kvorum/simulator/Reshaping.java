@@ -121,6 +121,9 @@ final class Reshaping {
 
     /** Stops the members that were removed; called after all faults have ended. */
     void settle() {
+        if (world.scenario().get(Scenario.AUTO_REPAIR)) {
+            return;
+        }
         world.leader().flatMap(Machine::member).ifPresent(member -> {
             var status = member.status();
             if (status.appliedIndex() == status.committedIndex()) {
@@ -137,7 +140,7 @@ final class Reshaping {
      * ends before the others have learned that the removal is committed. Only {@code --force-new-cluster} helps then.
      */
     boolean isStranded() {
-        return world.leader().isEmpty()
+        return !world.scenario().get(Scenario.AUTO_REPAIR) && world.leader().isEmpty()
                 && world.machines().stream()
                         .flatMap(machine -> machine.process().stream())
                         .filter(Reshaping::knowsItself)

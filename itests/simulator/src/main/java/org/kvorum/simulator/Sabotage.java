@@ -2,6 +2,7 @@
 package org.kvorum.simulator;
 
 import org.kvorum.api.member.Member;
+import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.server.start.Parts;
 
 /** Inserts a fault between a member and its parts or its clients, to test whether the checks detect it. */
@@ -17,6 +18,11 @@ public interface Sabotage {
      */
     default Parts on(Parts parts, String machine) {
         return parts;
+    }
+
+    /** Changes the repair of a member that is about to start. */
+    default RepairFactory on(RepairFactory repairs) {
+        return repairs;
     }
 
     /** Changes a member that has just started, as its clients see it. */

@@ -68,6 +68,9 @@ public final class Scenario {
     static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);
     static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
 
+    /** Whether the members have {@code --auto-repair}, and no operator mends their damage. See {@link #ofRepair}. */
+    static final Choice<Boolean> AUTO_REPAIR = chance("auto-repair", 0);
+
     /** The quota; 0 for the default, which no run reaches. */
     static final Choice<Integer> QUOTA_BYTES = oneOf("quota bytes", 0, 0, 0, 0, 0, 0, 96 << 10, 400 << 10);
 
@@ -132,6 +135,7 @@ public final class Scenario {
             SCRUB_INTERVAL,
             PRE_VOTE,
             STRICT_RECONFIG,
+            AUTO_REPAIR,
             QUOTA_BYTES,
             LITTLE_MEMORY,
             SMALL_HEAP,
@@ -164,6 +168,31 @@ public final class Scenario {
         var values = new LinkedHashMap<String, Object>();
         ALL.forEach(choice -> values.put(choice.name(), choice.draw().apply(new Dice(seed, choice.name()))));
         return new Scenario(seed, values);
+    }
+
+    /**
+     * Returns the scenario of the seed for members that repair themselves. It has much damage, few requests, and no
+     * operator who changes the members.
+     */
+    public static Scenario ofRepair(long seed) {
+        var dice = new Dice(seed, "repair");
+        var usual = of(seed);
+        var faults = new ArrayList<>(usual.get(FAULTS));
+        faults.removeAll(List.of(Fault.MEMBERSHIP, Fault.RESIZE, Fault.BURST));
+        var damages = List.of(Fault.WRONG_BYTES, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE, Fault.EMPTY_DISK);
+        for (int i = faults.size() / 2; 0 <= i; i--) {
+            faults.add(dice.oneOf(damages));
+        }
+        return usual.with(AUTO_REPAIR, true)
+                .with(FAULTS, List.copyOf(faults))
+                .with(MEMBERS, dice.oneOf(List.of(3, 3, 3, 3, 4, 5, 5)))
+                .with(DISASTER, Disaster.NONE)
+                .with(CALM, Duration.ofMillis(dice.oneOf(List.of(500, 1500))))
+                .with(CLIENTS, 2)
+                .with(WATCHERS, 1)
+                .with(THINK, Duration.ofMillis(400))
+                .with(PROBE_INTERVAL, Duration.ofMillis(2000))
+                .with(DATA, dice.chance(0.05) ? usual.get(DATA) : Data.SMALL);
     }
 
     /** Returns the seed. */

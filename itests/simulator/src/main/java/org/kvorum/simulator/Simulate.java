@@ -47,6 +47,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--quiet", description = "With --seed: without the trace.")
     private boolean quiet;
 
+    @Option(names = "--repair", description = "Members have --auto-repair; their data is damaged, and nobody helps.")
+    private boolean repair;
+
     private final Environment environment = new SystemEnvironment();
 
     private Simulate() {}
@@ -68,9 +71,13 @@ public final class Simulate implements Callable<Integer> {
         return seed == null ? many(out) : one(seed, out);
     }
 
+    private Scenario scenario(long number) {
+        return repair ? Scenario.ofRepair(number) : Scenario.of(number);
+    }
+
     private int one(long number, PrintWriter out) {
         long start = environment.ticker().nanos();
-        var report = Run.of(Scenario.of(number), Sabotage.NONE, !quiet);
+        var report = Run.of(scenario(number), Sabotage.NONE, !quiet);
         long nanos = environment.ticker().nanos() - start;
         report.trace().forEach(out::println);
         print(report, out);
@@ -96,7 +103,7 @@ public final class Simulate implements Callable<Integer> {
         long failures = 0;
         for (long i = 0; i < count && environment.ticker().nanos() - end < 0; i++) {
             long cpu = Statistics.cpuNanos();
-            var report = Run.of(Scenario.of(first + i), Sabotage.NONE, false);
+            var report = Run.of(scenario(first + i), Sabotage.NONE, false);
             sum.add(report, Statistics.cpuNanos() - cpu);
             if (report.undecided()) {
                 out.println("undecided: seed " + (first + i));
@@ -123,7 +130,7 @@ public final class Simulate implements Callable<Integer> {
         return failures == 0 && !sum.hasTooManyUndecided() ? 0 : 1;
     }
 
-    private static void print(Report report, PrintWriter out) {
+    private void print(Report report, PrintWriter out) {
         if (report.isClean()) {
             return;
         }
@@ -136,7 +143,7 @@ public final class Simulate implements Callable<Integer> {
             }
         }
         out.println(
-                "replay: itests/simulator/simulate --seed " + report.scenario().seed());
+                "replay: itests/simulator/simulate" + (repair ? " --repair" : "") + " --seed " + report.scenario().seed());
         out.flush();
     }
 }

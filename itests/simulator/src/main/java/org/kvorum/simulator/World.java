@@ -170,7 +170,12 @@ final class World {
             faults.heal();
         });
         go(CALM_AFTER);
-        goUntil(this::isConverged, HEALING_MAX);
+        goUntil(this::isConverged, healingMax());
+    }
+
+    /** A member that was repaired often is held back for minutes. */
+    private Duration healingMax() {
+        return scenario.get(Scenario.AUTO_REPAIR) ? HEALING_MAX.multipliedBy(10) : HEALING_MAX;
     }
 
     /** Waits until all members and watchers have caught up, and checks the history. */
@@ -184,7 +189,7 @@ final class World {
         for (int i = 0; i < FAREWELLS_MAX && run.isClean() && (i == 0 || !isOver()); i++) {
             // A watch that starts after the last revision receives nothing until there is another one.
             clients.get(0).sayGoodbye();
-            goUntil(this::isOver, HEALING_MAX);
+            goUntil(this::isOver, healingMax());
         }
         if (run.isClean() && !isConverged()) {
             violation("convergence", "the members do not come together when all is well again: " + statuses());
@@ -369,7 +374,8 @@ final class World {
                 machine.process().ifPresent(member -> authorization.observe(machine, member));
             }
             if (machine.isRunning()) {
-                machine.bury().ifPresent(cause -> violation("member", machine.name() + " broke: " + stack(cause)));
+                machine.bury().ifPresent(reason -> violation("member", reason));
+                attend(machine);
                 if (machine.isRemoved()) {
                     retire(machine);
                     i--;
@@ -415,6 +421,7 @@ final class World {
             var status = member.get().status();
             if (status.leader() == 0
                     || member.get().fault().isPresent()
+                    || (scenario.get(Scenario.AUTO_REPAIR) && Reshaping.voters(member.get()) != machines.size())
                     || status.appliedIndex() != status.committedIndex()
                     || (applied >= 0 && applied != status.appliedIndex())) {
                 return false;
@@ -559,6 +566,9 @@ final class World {
         trace.add(() -> machine.name() + " is no member any more");
         machines.remove(machine);
         retired.add(machine.name());
+        if (scenario.get(Scenario.AUTO_REPAIR)) {
+            violation("repair", machine.name() + " was removed for good");
+        }
         if (machine.isRunning()) {
             machine.kill();
         }
@@ -584,9 +594,7 @@ final class World {
                 && faults.damages().allowsStart(machine)) {
             machine.start().ifPresent(reason -> violation("member", reason));
             if (machine.isRunning()) {
-                witness.attend(machine);
-                checkVote(machine);
-                faults.damages().started(machine);
+                attend(machine);
             } else {
                 network.processEnded(machine.name(), true);
                 loop.schedule(dice.millis(100, 1000), () -> start(machine));
@@ -594,9 +602,18 @@ final class World {
         }
     }
 
-    /** Checks that a member which has just started knows the last vote that it has granted. */
+    private void attend(Machine machine) {
+        if (machine.hasNewMember()) {
+            witness.attend(machine);
+            checkVote(machine);
+            faults.damages().started(machine);
+        }
+    }
+
+    /** Checks that a member which has just started knows the last vote that it has granted under its id. */
     private void checkVote(Machine machine) {
-        network.lastVoteOf(machine.name()).ifPresent(vote -> {
+        long id = machine.process().orElseThrow().memberId();
+        network.lastVoteOf(machine.name()).filter(vote -> vote.from() == id).ifPresent(vote -> {
             var unused = machine.process().orElseThrow().diagnostics().raft().thenAccept(status -> {
                 var state = status.hardState();
                 if (state.term() < vote.term() || (state.term() == vote.term() && state.vote() != vote.to())) {
