@@ -35,6 +35,7 @@ import org.kvorum.rpc.gateway.Gateway;
 import org.kvorum.rpc.service.AuthService;
 import org.kvorum.rpc.service.ClusterService;
 import org.kvorum.rpc.service.HealthService;
+import org.kvorum.rpc.service.InspectionService;
 import org.kvorum.rpc.service.KvService;
 import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.MaintenanceService;
@@ -218,6 +219,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),
                 new MaintenanceService(member),
+                new InspectionService(member, environment.clock(), settings.get(Setting.MAX_LEARNERS)),
                 new AuthService(member),
                 new HealthService(() -> member.fault().isEmpty(), loop));
     }

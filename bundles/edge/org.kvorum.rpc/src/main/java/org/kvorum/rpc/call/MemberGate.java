@@ -58,8 +58,8 @@ public final class MemberGate implements Interceptor, AutoCloseable {
      */
     private static final int LEADERLESS_CHECKS = 2;
 
-    /** The only method that is served before the member has joined: it tells an operator why the others wait. */
-    private static final String STATUS = Method.STATUS.path();
+    /** The only methods that are served before the member has joined: they tell an operator why the others wait. */
+    private static final Set<String> ALWAYS_SERVED = Set.of(Method.STATUS.path(), Method.INSPECT.path());
 
     /** Clients can send any version, and its series in the metrics stays. Further versions share one. */
     private static final int VERSIONS_MAX = 100;
@@ -239,7 +239,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     @Override
     public @Nullable CompletableFuture<Void> delay(MountedMethod method, RpcContext context) {
         if (!joined.isDone()) {
-            return method.fullName().equals(STATUS) ? null : thenLogin(afterJoining(context), context);
+            return ALWAYS_SERVED.contains(method.fullName()) ? null : thenLogin(afterJoining(context), context);
         }
         if (member.leader() == 0 && wantsLeader(context)) {
             return thenLogin(member.election(), context);
@@ -313,7 +313,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private @Nullable RpcException early(String method, Bytes request) {
         if (!joined.isDone()) {
             // Other calls get here only because the gate is closed.
-            return method.equals(STATUS) ? null : RpcException.of(ErrorCode.STOPPED);
+            return ALWAYS_SERVED.contains(method) ? null : RpcException.of(ErrorCode.STOPPED);
         }
         if (member.status().learner()) {
             return servedByLearners(method, request) ? null : RpcException.of(ErrorCode.LEARNER_UNSUPPORTED);
@@ -323,7 +323,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     }
 
     private static boolean servedByLearners(String method, Bytes request) {
-        return method.equals(STATUS)
+        return ALWAYS_SERVED.contains(method)
                 || method.equals(Method.SNAPSHOT.path())
                 || (method.equals(Method.RANGE.path())
                         && RangeRequest.decode(request).serializable());

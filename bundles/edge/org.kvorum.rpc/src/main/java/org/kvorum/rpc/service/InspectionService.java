@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.service;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.UnaryReply;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.raft.RaftStatus;
+
+/** {@code kvorum.Member}: the facts for a diagnosis that etcd's methods do not have. */
+public final class InspectionService extends MemberService {
+    private final InstantSource clock;
+    private final long learnersMax;
+
+    /** Creates the service. */
+    public InspectionService(Member member, InstantSource clock, long learnersMax) {
+        super("kvorum.Member", member);
+        this.clock = clock;
+        this.learnersMax = learnersMax;
+    }
+
+    @Override
+    public List<RpcMethod> methods() {
+        return List.of(Calls.admitted(Method.INSPECT, this::inspect));
+    }
+
+    private void inspect(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
+        var fault = member.fault();
+        var space = spaceFor(context.caller());
+        // The raft loop of a member with a fault may never answer.
+        CompletableFuture<Long> lastIndex = fault.isPresent()
+                ? CompletableFuture.completedFuture(0L)
+                : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);
+        Calls.answer(lastIndex, reply, index -> new Inspection(
+                        clock.instant(),
+                        member.joined().isDone(),
+                        fault,
+                        index,
+                        member.cluster().members(),
+                        repairs(),
+                        space)
+                .encode());
+    }
+
+    /** Prefixes are parts of keys, which only root may see all of. */
+    private SpaceStatus spaceFor(Caller caller) {
+        var space = member.diagnostics().space();
+        return member.users().auth().checkRoot(caller) == null ? space : new SpaceStatus(space.forecasts(), List.of());
+    }
+
+    private Inspection.Repairs repairs() {
+        var status = member.diagnostics().repairs();
+        var reports = new TreeMap<>(status.reports())
+                .entrySet().stream()
+                        .map(entry -> new Inspection.Report(
+                                entry.getKey(),
+                                entry.getValue().state(),
+                                entry.getValue().detail()))
+                        .toList();
+        return new Inspection.Repairs(status.enabled(), learnersMax, reports, status.history());
+    }
+}

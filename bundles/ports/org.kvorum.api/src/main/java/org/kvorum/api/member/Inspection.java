@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.bytes.Bytes;
+
+/**
+ * What a member of Kvorum tells about itself in addition to its status: the response of {@link Method#INSPECT}. The
+ * member needs no majority for it.
+ *
+ * @param time its clock, in whole milliseconds
+ * @param joined whether it has {@linkplain Member#joined joined} its cluster, and so serves other methods too
+ * @param fault its {@linkplain Member#fault fault}
+ * @param lastIndex the last index of its log; 0 while it has a fault
+ * @param members the members as applied there
+ * @param repairs what it knows about repairs
+ * @param space its room; without prefixes unless the caller may see all keys
+ */
+public record Inspection(
+        Instant time,
+        boolean joined,
+        Optional<MemberFault> fault,
+        long lastIndex,
+        List<MemberInfo> members,
+        Repairs repairs,
+        SpaceStatus space) {
+    /** Copies the list. */
+    public Inspection {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * What a member knows about repairs.
+     *
+     * @param enabled whether it has {@code --auto-repair}
+     * @param learnersMax its {@code --max-learners}
+     * @param reports what the members have last said about themselves, sorted by id
+     * @param history its own last actions, oldest first; times are in whole milliseconds
+     */
+    public record Repairs(boolean enabled, long learnersMax, List<Report> reports, List<RepairEvent> history) {
+        /** Copies the lists. */
+        public Repairs {
+            reports = List.copyOf(reports);
+            history = List.copyOf(history);
+        }
+    }
+
+    /**
+     * The part of a {@link RepairReport} that is for people.
+     *
+     * @param memberId the id in the member list
+     * @param state the state of that member
+     * @param detail what is wrong, or what it waits for
+     */
+    public record Report(long memberId, RepairReport.State state, String detail) {}
+
+    /** Returns the response in the wire format of protobuf. */
+    public Bytes encode() {
+        return InspectionCodec.encode(this);
+    }
+
+    /**
+     * Reads a response. Leaves out fields, states and limits that only a later version knows.
+     *
+     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     */
+    public static Inspection decode(Bytes response) {
+        return InspectionCodec.decode(response);
+    }
+}
