@@ -305,7 +305,9 @@ abstract class NetworkContract extends ClientContract {
             new RpcClient(balancer, new Credentials(password.isEmpty() ? "" : "root", password, ""), scheduler)
                     .call(method, request.toBytes(), CallOptions.within(Duration.ZERO))
                     .join();
-            assertThat(new Dialer(options, scheduler).page(server.url(), "/version", Duration.ZERO).body())
+            assertThat(new Dialer(options, scheduler)
+                            .page(server.url(), "/version", Duration.ZERO)
+                            .body())
                     .contains("etcdserver");
         }
     }

@@ -46,7 +46,8 @@ public record Page(String body, Optional<Instant> date, Optional<Instant> certif
             return Optional.empty();
         }
         return Stream.of(secure.getSession().getPeerCertificates())
-                .map(certificate -> ((X509Certificate) certificate).getNotAfter().toInstant())
+                .map(certificate ->
+                        ((X509Certificate) certificate).getNotAfter().toInstant())
                 .min(Comparator.naturalOrder());
     }
 }

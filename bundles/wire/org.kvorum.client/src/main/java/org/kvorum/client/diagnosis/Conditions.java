@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.diagnosis;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.client.diagnosis.MemberState.Condition;
+
+/**
+ * Decides how each member is.
+ *
+ * @param observations those of members of the cluster
+ */
+record Conditions(Facts facts, List<Observation> observations) {
+    MemberState of(MemberInfo member) {
+        var seen =
+                observations.stream().filter(each -> each.id() == member.id()).findFirst();
+        // A list that comes from metrics does not say who is a learner.
+        var info = new MemberInfo(
+                member.id(),
+                member.name(),
+                member.peerUrls(),
+                member.clientUrls(),
+                member.learner()
+                        || (member.peerUrls().isEmpty()
+                                && seen.filter(own -> own.status().learner()).isPresent()));
+        var reason = repair(member.id(), seen)
+                .or(() -> damage(member.id(), seen))
+                .orElseGet(() -> seen.map(Conditions::answering).orElseGet(() -> silent(member)));
+        return new MemberState(info, reason.condition(), reason.detail(), seen);
+    }
+
+    private record Reason(Condition condition, String detail) {}
+
+    /** A member that answers speaks for itself. For one whose client port is closed, the others do. */
+    private Optional<Reason> repair(long id, Optional<Observation> seen) {
+        return seen.map(List::of).orElse(observations).stream()
+                .flatMap(witness -> witness.inspection().stream())
+                .flatMap(inspection -> inspection.repairs().reports().stream())
+                .filter(report -> report.memberId() == id)
+                .flatMap(
+                        report -> conditionOf(report).map(condition -> new Reason(condition, report.detail())).stream())
+                .findFirst();
+    }
+
+    private static Optional<Condition> conditionOf(Inspection.Report report) {
+        return switch (report.state()) {
+            case HEALTHY -> Optional.empty();
+            case STALLED -> Optional.of(Condition.STALLED);
+            case DAMAGED, EMPTY, FOUNDING -> Optional.of(Condition.WAITING);
+            case REPAIRING -> Optional.of(Condition.REPAIRING);
+            case HELD_BACK -> Optional.of(Condition.HELD_BACK);
+        };
+    }
+
+    private Optional<Reason> damage(long id, Optional<Observation> seen) {
+        var found = seen.flatMap(Observation::fault).filter(MemberFault::damaged);
+        if (found.isPresent()) {
+            return Optional.of(new Reason(Condition.DAMAGED, found.get().reason()));
+        }
+        if (Roster.alarmed(observations, Roster.CORRUPT).contains(id)) {
+            return Optional.of(new Reason(Condition.DAMAGED, "the alarm CORRUPT names it"));
+        }
+        return differsFromMajority(id)
+                ? Optional.of(new Reason(Condition.DAMAGED, "its hash differs from that of the majority"))
+                : Optional.empty();
+    }
+
+    private boolean differsFromMajority(long id) {
+        var own = facts.hashes().get(id);
+        int size = observations.stream()
+                .mapToInt(seen -> seen.members().size())
+                .max()
+                .orElse(0);
+        return own != null
+                && facts.hashes().values().stream()
+                        .filter(other -> differ(own, other))
+                        .collect(Collectors.groupingBy(KvHash.Value::hash, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .anyMatch(count -> count > size / 2);
+    }
+
+    /** Hashes can only be compared if they cover the same revisions. */
+    static boolean differ(KvHash.Value one, KvHash.Value other) {
+        return one.compactRevision() == other.compactRevision() && one.hash() != other.hash();
+    }
+
+    private static Reason answering(Observation seen) {
+        return seen.fault()
+                .map(fault -> new Reason(Condition.STALLED, fault.reason()))
+                .orElseGet(() -> new Reason(seen.hasLeader() ? Condition.HEALTHY : Condition.LEADERLESS, ""));
+    }
+
+    private Reason silent(MemberInfo member) {
+        boolean connected = observations.stream().anyMatch(seen -> seen.reaches(member.id()));
+        return new Reason(connected ? Condition.CONNECTED : Condition.DOWN, whySilent(member));
+    }
+
+    private String whySilent(MemberInfo member) {
+        if (member.clientUrls().isEmpty()) {
+            return member.peerUrls().isEmpty() ? "its address is not known" : "it has never started";
+        }
+        var url = member.clientUrls().get(0);
+        return facts.failures().getOrDefault(url, "another server answers at " + url);
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.diagnosis;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kvorum.api.kv.KvHash;
+
+/**
+ * What is known about a cluster.
+ *
+ * @param observations the latest one of each endpoint that has answered
+ * @param failures why the other endpoints have not, by endpoint
+ * @param earlierCommits the commit index of members at least a second before their observation, by id
+ * @param hashes the hashes of members at one revision, by id; empty if they were not compared
+ */
+public record Facts(
+        List<Observation> observations,
+        Map<String, String> failures,
+        Map<Long, Long> earlierCommits,
+        Map<Long, KvHash.Value> hashes) {
+    /** Copies the collections. */
+    public Facts {
+        observations = List.copyOf(observations);
+        failures = Collections.unmodifiableMap(new TreeMap<>(failures));
+        earlierCommits = Map.copyOf(earlierCommits);
+        hashes = Map.copyOf(hashes);
+    }
+}

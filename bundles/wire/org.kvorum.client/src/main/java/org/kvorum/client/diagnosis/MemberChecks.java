@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.diagnosis;
+
+import static org.kvorum.client.diagnosis.Finding.Severity.CRITICAL;
+import static org.kvorum.client.diagnosis.Finding.Severity.WARNING;
+
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.client.diagnosis.Finding.Topic;
+
+/** Finds the members that do not work, are being repaired, or are behind. */
+final class MemberChecks {
+    private MemberChecks() {}
+
+    static List<Finding> of(Facts facts, Roster roster) {
+        return roster.members().stream()
+                .flatMap(member -> condition(facts, roster, member).stream())
+                .toList();
+    }
+
+    private static Optional<Finding> condition(Facts facts, Roster roster, MemberState member) {
+        return switch (member.condition()) {
+            case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
+            case CONNECTED ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.ACCESS,
+                        "Other members reach it, but it does not answer here",
+                        "Check its --advertise-client-urls, or name an address that works in --endpoints.");
+            case LEADERLESS ->
+                roster.hasLeader()
+                        ? about(
+                                member,
+                                WARNING,
+                                Topic.NETWORK,
+                                "It has no leader, although other members have one",
+                                "Check the network between its peer URL and those of the others, and its log.")
+                        : Optional.empty();
+            case STALLED ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.MEMBER,
+                        "It runs, but does not work",
+                        "Check its disk, its memory and its log. If it stays so, restart it.");
+            case DAMAGED ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.DATA,
+                        "Its data is damaged",
+                        roster.majorityWorks()
+                                ? "Stop it. " + replacement(member)
+                                : "Stop it, and keep its files. Then look again: without it, the majority may be lost.");
+            case WAITING ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.REPAIR,
+                        "It needs a repair, and waits until that is safe",
+                        roster.majorityWorks()
+                                ? "Nothing: it repairs itself. If it goes on waiting, its log says for what."
+                                : "Bring the other members back: a repair needs a healthy majority of them.");
+            case REPAIRING ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.REPAIR,
+                        "It is being repaired",
+                        "Nothing. Do not stop another member until it has finished.");
+            case HELD_BACK ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.REPAIR,
+                        "It has needed too many repairs, so the next one is held back",
+                        "Its disk is probably bad: replace that, and start the member with an empty data directory.");
+            case DOWN ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.MEMBER,
+                        "It does not answer",
+                        roster.majorityWorks()
+                                ? "Start it, or read its log. If its data is gone: " + replacement(member)
+                                : "Start it, or read its log.");
+        };
+    }
+
+    private static String replacement(MemberState member) {
+        return "Run 'member remove " + Long.toHexString(member.id())
+                + "' and 'member add', and start it with an empty data directory.";
+    }
+
+    private static Optional<Finding> about(
+            MemberState member, Finding.Severity severity, Topic topic, String problem, String advice) {
+        return Optional.of(
+                new Finding(severity, topic, member.name(), Phrases.because(problem, member.detail()), advice));
+    }
+
+    /** Members are not asked at the same instant, so only an earlier commit index shows a lag under any load. */
+    private static Optional<Finding> lag(Facts facts, Roster roster, Observation seen) {
+        long committed = roster.members().stream()
+                .mapToLong(member -> facts.earlierCommits().getOrDefault(member.id(), 0L))
+                .max()
+                .orElse(0);
+        long applied = seen.status().appliedIndex();
+        return applied >= committed
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        WARNING,
+                        Topic.LAG,
+                        roster.name(seen.id()),
+                        "It is more than a second behind: it has applied the log up to index " + applied + " of "
+                                + committed + ".",
+                        "After a start, it catches up. Otherwise check its disk, its CPU and its network."));
+    }
+}

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.diagnosis;
+
+import java.util.Optional;
+import org.kvorum.api.member.MemberInfo;
+
+/**
+ * A member of the member list, and how it is.
+ *
+ * @param info its entry in the list
+ * @param condition how it is
+ * @param detail the reason for the condition; may be empty
+ * @param observation what it has said; empty if it has not answered
+ */
+public record MemberState(MemberInfo info, Condition condition, String detail, Optional<Observation> observation) {
+    /** How a member is. */
+    public enum Condition {
+        /** It answers, has a leader, and knows of no fault. */
+        HEALTHY,
+        /** It does not answer the observer, but another member has a connection to it. */
+        CONNECTED,
+        /** It answers, and has no leader. */
+        LEADERLESS,
+        /** A thread or a disk does not respond, or its health check fails. */
+        STALLED,
+        /** Its data is damaged or differs from that of the majority, and no repair runs. */
+        DAMAGED,
+        /** It needs a repair, and waits until that is safe. */
+        WAITING,
+        /** It is being repaired. */
+        REPAIRING,
+        /** It needs a repair, but has had too many. */
+        HELD_BACK,
+        /** Nobody reaches it. */
+        DOWN
+    }
+
+    /** Returns its id. */
+    public long id() {
+        return info.id();
+    }
+
+    /** Returns its name, or its id in hexadecimal if it has none. */
+    public String name() {
+        return info.name().isEmpty() ? Long.toHexString(id()) : info.name();
+    }
+
+    /** Returns whether it does its part, as far as is known. */
+    public boolean works() {
+        return condition == Condition.HEALTHY || condition == Condition.CONNECTED;
+    }
+
+    /** Returns whether it runs with its log, however well. */
+    public boolean answers() {
+        return observation.isPresent() || condition == Condition.CONNECTED || condition == Condition.STALLED;
+    }
+}
