@@ -47,6 +47,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=defrag",
             "osgi.command.function=del",
             "osgi.command.function=discovery",
+            "osgi.command.function=doctor",
             "osgi.command.function=downgrade",
             "osgi.command.function=elect",
             "osgi.command.function=endpoint",
@@ -169,6 +170,12 @@ public final class KvorumCommands {
                 "discovery",
                 words,
                 given -> DiscoveryVerb.run(context, targets.settingsOf(name(session, given)), given));
+    }
+
+    /** Runs {@code doctor}. */
+    @Descriptor("doctor [--hashes] [--recover]: says what is wrong with the cluster, and what to do")
+    public void doctor(CommandSession session, String[] words) {
+        member(session, "doctor", words);
     }
 
     /** Runs {@code downgrade validate}, {@code enable} and {@code cancel}. */

@@ -28,6 +28,7 @@ final class ShellHelp {
               elect ELECTION PROPOSAL           Take part in an election
 
             Cluster
+              doctor [--hashes] [--recover]     Say what is wrong, and what to do
               status [--cluster]                Show leader, revision and size
               member list|add|remove|...        Show and change the members
               endpoint health|status|hashkv     Check this member, or all with --cluster

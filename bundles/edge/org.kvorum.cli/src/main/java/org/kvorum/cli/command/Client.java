@@ -127,6 +127,15 @@ public final class Client implements AutoCloseable {
         return parse(parser, call(connections.to(endpoint), endpoint, time, method, request));
     }
 
+    /**
+     * Starts a call of one server, with a deadline and without log lines. May wait for a login.
+     *
+     * @throws CommandFailure if the login fails
+     */
+    public CompletableFuture<Bytes> askQuietly(String endpoint, Method method, Bytes request) {
+        return track(connections.to(endpoint).call(method, request, CallOptions.within(timeout)));
+    }
+
     /** Calls a method with a stream of responses, at one endpoint or at any. The caller closes the result. */
     public <A> Responses<A> stream(
             Optional<String> endpoint, Duration time, Method method, Parser<A> parser, MessageLite request) {

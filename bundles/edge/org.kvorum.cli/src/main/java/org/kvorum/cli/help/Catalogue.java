@@ -11,6 +11,7 @@ import org.kvorum.cli.verb.auth.UserVerb;
 import org.kvorum.cli.verb.check.CheckVerb;
 import org.kvorum.cli.verb.concurrency.ElectVerb;
 import org.kvorum.cli.verb.concurrency.LockVerb;
+import org.kvorum.cli.verb.doctor.DoctorVerb;
 import org.kvorum.cli.verb.endpoint.EndpointVerb;
 import org.kvorum.cli.verb.kv.CompactionVerb;
 import org.kvorum.cli.verb.kv.DelVerb;
@@ -63,6 +64,7 @@ public final class Catalogue {
             case "completion" -> CompletionVerb.command();
             case "defrag" -> DefragVerb.command();
             case "del" -> DelVerb.command();
+            case "doctor" -> DoctorVerb.command();
             case "downgrade" -> DowngradeVerb.command();
             case "elect" -> ElectVerb.command();
             case "endpoint" -> EndpointVerb.command();

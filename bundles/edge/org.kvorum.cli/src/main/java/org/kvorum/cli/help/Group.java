@@ -10,7 +10,7 @@ public enum Group {
     /** Coordination of programs. */
     COORDINATION("Locks and elections", "lock elect"),
     /** Members and their storage. */
-    CLUSTER("Cluster", "member endpoint move-leader snapshot defrag alarm downgrade"),
+    CLUSTER("Cluster", "doctor member endpoint move-leader snapshot defrag alarm downgrade"),
     /** Access control. */
     ACCESS("Users and roles", "user role auth"),
     /** All other commands. */

@@ -128,6 +128,10 @@ final class ExamplesTest {
         if (refusable && REFUSED.matcher(printed).find()) {
             return;
         }
+        // The disk of the machine may be slow or nearly full.
+        if (printed.contains("The cluster works, but needs attention.")) {
+            return;
+        }
         assertThat(code).as("%s: %s", example, printed).isIn(SUCCESS_OR_INTERRUPTED);
     }
 

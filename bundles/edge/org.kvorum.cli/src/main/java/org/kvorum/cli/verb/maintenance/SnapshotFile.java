@@ -31,7 +31,7 @@ import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 
 /** Downloads the database of one server into a file, which appears only when it is complete and synced to disk. */
-final class SnapshotFile {
+public final class SnapshotFile {
     private static final String CALLER = "maintenance/SnapshotFile.java";
     private static final int SECTOR_BYTES = 512;
     private static final int CHECKSUM_BYTES = 32;
@@ -41,20 +41,25 @@ final class SnapshotFile {
     private final String part;
     private String version = "";
 
-    SnapshotFile(Call call, String file) {
+    public SnapshotFile(Call call, String file) {
         this.call = call;
         this.file = file;
         this.part = file + ".part";
     }
 
-    /** Downloads the database and returns the version of the server. */
+    /** Downloads the database of the only endpoint, and returns the version of the server. */
     String run() {
         List<String> endpoints = call.client().endpoints();
         if (endpoints.size() != 1) {
             throw failure("a snapshot comes from one endpoint, not from " + endpoints.size());
         }
+        return from(endpoints.get(0));
+    }
+
+    /** Downloads the database of an endpoint, and returns the version of the server. */
+    public String from(String endpoint) {
         try {
-            download(endpoints.get(0));
+            download(endpoint);
         } catch (IOException failure) {
             throw failure("cannot write " + part + ": " + failure.getMessage());
         } catch (KvorumException refusal) {

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.doctor;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Method;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Client;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.client.diagnosis.Facts;
+import org.kvorum.client.diagnosis.Observation;
+import org.kvorum.proto.etcdserverpb.HashKVRequest;
+import org.kvorum.proto.etcdserverpb.HashKVResponse;
+
+/**
+ * Collects the facts about a cluster. It visits the given endpoints, then the other members that these name, and after
+ * a pause again all that have answered. The visits of each round run at the same time.
+ */
+record Examination(Call call, Requests requests) {
+    /** The time in which a member must apply what is committed, and over which its syncs are measured. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /**
+     * Returns the facts.
+     *
+     * @throws CommandFailure if hashes are wanted, and a member that answers refuses its own
+     */
+    Facts facts(boolean withHashes) {
+        var visits = new LinkedHashMap<String, Visit>();
+        visit(call.client().endpoints(), visits);
+        visit(unvisited(visits), visits);
+        var earlier = observations(visits);
+        if (!earlier.isEmpty() && call.stop(PAUSE)) {
+            throw new CommandFailure(CommandFailure.INTERRUPTED, GoStatus.CANCELED);
+        }
+        visit(earlier.stream().map(Observation::endpoint).toList(), visits);
+
+        var observations = observations(visits);
+        return new Facts(
+                observations,
+                visits.values().stream()
+                        .filter(visit -> visit.observation().isEmpty())
+                        .collect(Collectors.toMap(Visit::endpoint, Visit::error)),
+                earlier.stream()
+                        .collect(Collectors.toMap(
+                                Observation::id, seen -> seen.status().committedIndex(), Math::max)),
+                withHashes ? hashes(observations) : Map.of());
+    }
+
+    private void visit(List<String> endpoints, Map<String, Visit> visits) {
+        var running = endpoints.stream()
+                .distinct()
+                .map(endpoint -> {
+                    var earlier = Optional.ofNullable(visits.get(endpoint)).flatMap(Visit::scrape);
+                    return requests.start(() -> Visit.of(requests, endpoint, earlier));
+                })
+                .toList();
+        for (var each : running) {
+            var answer = Answer.of(each);
+            var visit = answer.value().orElseThrow(() -> new CommandFailure(CommandFailure.ERROR, answer.error()));
+            visits.put(visit.endpoint(), visit);
+        }
+    }
+
+    /** Returns the client URLs of the members that have not answered yet. */
+    private static List<String> unvisited(Map<String, Visit> visits) {
+        var seen = observations(visits);
+        return seen.stream()
+                .flatMap(observation -> observation.members().stream())
+                .filter(member -> seen.stream().noneMatch(observation -> observation.id() == member.id()))
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(url -> !visits.containsKey(url))
+                .toList();
+    }
+
+    private static List<Observation> observations(Map<String, Visit> visits) {
+        return visits.values().stream()
+                .flatMap(visit -> visit.observation().stream())
+                .toList();
+    }
+
+    /** Hashes at the latest revision that all have. Learners refuse that, and members with a fault are known. */
+    private Map<Long, KvHash.Value> hashes(List<Observation> observations) {
+        var members = observations.stream()
+                .filter(seen -> !seen.status().learner() && seen.fault().isEmpty())
+                .toList();
+        long revision = members.stream()
+                .mapToLong(seen -> seen.status().revision())
+                .min()
+                .orElse(0);
+        var request =
+                Client.encode(HashKVRequest.newBuilder().setRevision(revision).build());
+        var running = new LinkedHashMap<Observation, CompletableFuture<HashKVResponse>>();
+        members.forEach(seen -> running.put(
+                seen,
+                requests.ask(
+                        seen.endpoint(), Method.HASH_KV, request, got -> Client.parse(HashKVResponse.parser(), got))));
+        var hashes = new HashMap<Long, KvHash.Value>();
+        running.forEach((seen, response) -> {
+            var answer = Answer.of(response);
+            var hash = answer.value()
+                    .orElseThrow(() -> new CommandFailure(
+                            CommandFailure.ERROR, "cannot get the hash of " + seen.endpoint() + ": " + answer.error()));
+            hashes.put(
+                    seen.id(),
+                    new KvHash.Value(
+                            hash.getHash(),
+                            hash.getCompactRevision(),
+                            revision,
+                            hash.getHeader().getRevision()));
+        });
+        return hashes;
+    }
+}
