@@ -234,6 +234,7 @@ final class MemberAssembly {
                 raft.proposals,
                 effects,
                 raft.applied,
+                raft.applying,
                 runtime.failPoints(),
                 runtime.tracer());
     }
@@ -262,7 +263,7 @@ final class MemberAssembly {
         if (repair != null) {
             var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
             repairLoop = loop;
-            repair.supervise(new Supervised(member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration));
+            repair.supervise(new Supervised(member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
         }
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();

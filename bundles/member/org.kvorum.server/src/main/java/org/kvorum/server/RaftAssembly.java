@@ -7,6 +7,7 @@ import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.Pace;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 import org.kvorum.server.cluster.Peers;
@@ -20,6 +21,7 @@ import org.kvorum.server.log.RequestIds;
 import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.runtime.PaceMeter;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberData;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,7 @@ final class RaftAssembly {
     final Leadership leadership;
     final Proposals<ApplyResult> proposals;
     final SlowDisk slowDisk;
+    final PaceMeter applying;
     final LogWriter logWriter;
     final ReadIndexes readIndexes;
     final ReadBarrier barrier;
@@ -61,6 +64,7 @@ final class RaftAssembly {
         proposals = new Proposals<>(ticker, loops.raft(), options.requestTimeout(), leadership::timeoutReason, metrics);
         runtime.lifecycle().onFailure(() -> proposals.end(ErrorCode.STOPPED));
         slowDisk = new SlowDisk(LoggerFactory.getLogger(SlowDisk.class), ticker, options.heartbeat(), metrics);
+        applying = new PaceMeter("the applier", ticker);
         logWriter = new LogWriter(
                 loops.log(),
                 loops.background(),
@@ -81,6 +85,11 @@ final class RaftAssembly {
                 options.requestTimeout(),
                 metrics);
         barrier = new ReadBarrier(consensus, readIndexes, applied::get, runtime.lifecycle());
+    }
+
+    /** Returns how fast entries pass the log and the applier. */
+    Pace pace() {
+        return slowDisk.writes().pace().and(applying.pace());
     }
 
     private static Raft newRaft(ServerSettings options, Environment environment, MemberData data) {

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.repair.IdleMember;
 import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.repair.Repair;
@@ -38,11 +39,19 @@ final class AutoRepair implements Repair {
 
     @Override
     public void supervise(SupervisedMember member) {
+        var defragmentation = new DefragmentationDuty(context, member);
+        var alarm = new SpaceAlarmDuty(context, member);
+        var slowLeader = new SlowLeaderDuty(context, member);
+        Supplier<Upkeep> upkeep = () -> new Upkeep(
+                defragmentation.step(), alarm.hasRoom(), member.pace().delay().toMillis(), slowLeader.isResting());
         var duties = List.of(
                 new OwnRecovery(context, member),
                 new HashCheck(context, member),
-                new UnlistedMembers(context, member, membersFile));
-        var next = new Supervisor(context, member, duties);
+                new UnlistedMembers(context, member, membersFile),
+                defragmentation,
+                alarm,
+                slowLeader);
+        var next = new Supervisor(context, member, duties, upkeep);
         vainRebuilds.set(0);
         supervisor = next;
         reporter = next::report;

@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.api.telemetry.Metrics;
 
@@ -30,6 +32,7 @@ final class Supervisor {
     private final SupervisedMember supervised;
     private final Member member;
     private final List<Duty> duties;
+    private final Supplier<Upkeep> upkeep;
     private final Metrics.Gauge states;
 
     // These fields belong to the loop.
@@ -38,11 +41,12 @@ final class Supervisor {
 
     private volatile Map<Long, RepairReport> reports = Map.of();
 
-    Supervisor(Context context, SupervisedMember supervised, List<Duty> duties) {
+    Supervisor(Context context, SupervisedMember supervised, List<Duty> duties, Supplier<Upkeep> upkeep) {
         this.context = context;
         this.supervised = supervised;
         this.member = supervised.member();
         this.duties = duties;
+        this.upkeep = upkeep;
         this.states = context.metrics()
                 .gauge(
                         "kvorum_repair_member_state",
@@ -83,7 +87,8 @@ final class Supervisor {
                 blank,
                 status.appliedIndex(),
                 status.revision(),
-                supervised.vacancies());
+                supervised.vacancies(),
+                upkeep.get());
     }
 
     private void round() {

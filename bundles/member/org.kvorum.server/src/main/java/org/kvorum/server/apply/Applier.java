@@ -32,6 +32,7 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.Proposals;
+import org.kvorum.server.runtime.PaceMeter;
 import org.kvorum.server.settings.SkippedEntries;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +86,7 @@ public final class Applier {
     private final SkippedEntries skipped;
     private final Proposals<ApplyResult> proposals;
     private final Effects effects;
+    private final PaceMeter pace;
     private final FailPoints failPoints;
     private final Supplier<@Nullable Tracer> tracer;
 
@@ -108,8 +110,8 @@ public final class Applier {
     /** Whether a snapshot is being installed; entries wait until it is done. Loop only. */
     private boolean installing;
 
-    /** Either entries or a snapshot. The queue keeps their order. */
-    private record Work(List<Entry> entries, @Nullable Snapshot snapshot) {}
+    /** Either entries or a snapshot, and when it was enqueued. The queue keeps their order. */
+    private record Work(List<Entry> entries, @Nullable Snapshot snapshot, long sinceNanos) {}
 
     private record Answer(long requestId, CommandExecutor.Outcome outcome) {}
 
@@ -123,6 +125,7 @@ public final class Applier {
             Proposals<ApplyResult> proposals,
             Effects effects,
             AtomicLong appliedIndex,
+            PaceMeter pace,
             FailPoints failPoints,
             Supplier<@Nullable Tracer> tracer) {
         this.failPoints = failPoints;
@@ -135,6 +138,7 @@ public final class Applier {
         this.skipped = skipped;
         this.proposals = proposals;
         this.effects = effects;
+        this.pace = pace;
         this.appliedIndex = appliedIndex;
         this.lastIndex = appliedIndex.get();
         this.lastTerm = backend.consistentTerm();
@@ -142,13 +146,13 @@ public final class Applier {
 
     /** Enqueues committed entries; any thread, but in order. */
     public void apply(List<Entry> committed) {
-        incoming.add(new Work(committed, null));
+        incoming.add(new Work(committed, null, pace.now()));
         schedule();
     }
 
     /** Enqueues a snapshot, which replaces the state; any thread, but in order with the entries. */
     public void install(Snapshot snapshot) {
-        incoming.add(new Work(List.of(), snapshot));
+        incoming.add(new Work(List.of(), snapshot, pace.now()));
         schedule();
     }
 
@@ -174,6 +178,7 @@ public final class Applier {
                 begin(snapshot);
                 return;
             }
+            pace.begin(work.sinceNanos());
             for (var entry : work.entries()) {
                 applyEntry(entry);
                 if (++count % BATCH_MAX == 0) {
@@ -308,6 +313,7 @@ public final class Applier {
         store.publish();
         compactIndexSoon();
         appliedIndex.set(lastIndex);
+        pace.end();
         effects.applied(lastIndex, lastTerm, bytes);
         bytes = 0;
         for (var answer : answers) {

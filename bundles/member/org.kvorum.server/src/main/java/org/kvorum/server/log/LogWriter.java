@@ -92,9 +92,11 @@ public final class LogWriter {
     /** Syncs the log although nothing may be new, to learn whether its disk responds. Loop only. */
     public void probe() {
         assert loop.inLoop();
+        slowDisk.writes().begin(ticker.nanos());
         failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
         try {
             wal.sync();
+            slowDisk.writes().end();
         } catch (IOException e) {
             failure.accept(e);
         }
@@ -154,15 +156,19 @@ public final class LogWriter {
         // Clear before reading the queue: later Readies are either seen below or schedule the next run.
         scheduled.set(false);
         var batch = new ArrayList<Ready>();
+        boolean sync = false;
         for (var ready = incoming.poll(); ready != null; ready = incoming.poll()) {
             batch.add(ready);
+            sync |= ready.mustSync();
         }
         if (batch.isEmpty()) {
             return;
         }
         var spans = trace(batch);
+        if (sync) {
+            slowDisk.writes().begin(ticker.nanos());
+        }
         try {
-            boolean sync = false;
             boolean received = false;
             HardState waiting = null;
             for (var ready : batch) {
@@ -185,7 +191,6 @@ public final class LogWriter {
                         ready == batch.get(batch.size() - 1) || ready.snapshot().isPresent();
                 wal.append(ready.entries(), ends ? waiting : null);
                 waiting = ends ? null : waiting;
-                sync |= ready.mustSync();
             }
             if (waiting != null) {
                 wal.append(List.of(), waiting);
@@ -204,6 +209,7 @@ public final class LogWriter {
             failure.accept(e);
             return;
         }
+        slowDisk.writes().end();
         spans.forEach(span -> span.end(""));
         durable.accept(batch);
     }

@@ -10,6 +10,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 import org.kvorum.raft.Message;
+import org.kvorum.server.runtime.PaceMeter;
 import org.slf4j.Logger;
 
 /**
@@ -24,6 +25,7 @@ public final class SlowDisk {
     private final Duration heartbeat;
     private final HistogramSeries syncSeconds;
     private final CounterSeries lateHeartbeats;
+    private final PaceMeter writes;
 
     /** When each member was last sent a heartbeat; raft loop only. */
     private final Map<Long, Long> heartbeatNanos = new HashMap<>();
@@ -32,6 +34,7 @@ public final class SlowDisk {
         this.log = log;
         this.ticker = ticker;
         this.heartbeat = heartbeat;
+        this.writes = new PaceMeter("the disk of the log", ticker);
         this.syncSeconds = metrics.histogram(
                         "etcd_disk_wal_fsync_duration_seconds",
                         "The latency distributions of fsync called by WAL.",
@@ -43,6 +46,11 @@ public final class SlowDisk {
                         "etcd_server_heartbeat_send_failures_total",
                         "The total number of leader heartbeat send failures.")
                 .with();
+    }
+
+    /** Returns the meter for the writes to the log that end with a sync. */
+    public PaceMeter writes() {
+        return writes;
     }
 
     /** Called after each sync of the log, on its loop. */

@@ -4,12 +4,14 @@ package org.kvorum.server.repair;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
+import org.kvorum.api.repair.Pace;
 import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.transport.PeerClient;
@@ -24,7 +26,8 @@ public record Supervised(
         MemberRuntime runtime,
         Membership membership,
         Peers connections,
-        Reconfiguration reconfiguration)
+        Reconfiguration reconfiguration,
+        Supplier<Pace> paceMeters)
         implements SupervisedMember {
     @Override
     public PeerClient peers() {
@@ -39,6 +42,11 @@ public record Supervised(
     @Override
     public List<MemberInfo> vacancies() {
         return membership.vacancies();
+    }
+
+    @Override
+    public Pace pace() {
+        return paceMeters.get();
     }
 
     @Override

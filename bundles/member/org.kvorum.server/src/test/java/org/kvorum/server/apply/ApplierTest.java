@@ -27,6 +27,7 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.Stub;
 import org.kvorum.server.log.Proposals;
+import org.kvorum.server.runtime.PaceMeter;
 import org.kvorum.server.settings.SkippedEntries;
 
 /** Log entries that only a later version can apply. */
@@ -88,6 +89,7 @@ final class ApplierTest {
                         environment.ticker(), loop, Duration.ofSeconds(1), begun -> ErrorCode.TIMEOUT, Metrics.none()),
                 Stub.of(Applier.Effects.class, Map.of()),
                 applied,
+                new PaceMeter("the applier", environment.ticker()),
                 FailPoints.NONE,
                 () -> null);
     }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.stream.Stream;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Upkeep;
 
 /** The report of a member with {@code --auto-repair} in JSON. Only members of Kvorum request it. */
 public final class RepairMessage {
@@ -27,23 +29,35 @@ public final class RepairMessage {
         json.addProperty("applied", report.appliedIndex());
         json.addProperty("revision", report.revision());
         json.add("vacancies", JsonParser.parseString(JsonAnswers.members(report.vacancies())));
+        json.addProperty("defragmentation", report.upkeep().defragmentation().name());
+        json.addProperty("hasRoom", report.upkeep().hasRoom());
+        json.addProperty("delayMillis", report.upkeep().delayMillis());
+        json.addProperty("resting", report.upkeep().resting());
         return json.toString();
     }
 
     static RepairReport read(JsonObject json) {
-        var name = json.get("state").getAsString();
         return new RepairReport(
                 Long.parseUnsignedLong(json.get("member").getAsString()),
                 // A state of a later version is at least not a healthy one.
-                Stream.of(RepairReport.State.values())
-                        .filter(state -> state.name().equals(name))
-                        .findFirst()
-                        .orElse(RepairReport.State.STALLED),
+                constant(json.get("state"), RepairReport.State.STALLED),
                 json.get("detail").getAsString(),
                 json.get("term").getAsLong(),
                 json.get("blank").getAsBoolean(),
                 json.get("applied").getAsLong(),
                 json.get("revision").getAsLong(),
-                HttpPeerClient.readMembers(json.get("vacancies")));
+                HttpPeerClient.readMembers(json.get("vacancies")),
+                new Upkeep(
+                        constant(json.get("defragmentation"), Upkeep.Defragmentation.ACTIVE),
+                        json.get("hasRoom").getAsBoolean(),
+                        json.get("delayMillis").getAsLong(),
+                        json.get("resting").getAsBoolean()));
+    }
+
+    private static <E extends Enum<E>> E constant(JsonElement name, E unknown) {
+        return Stream.of(unknown.getDeclaringClass().getEnumConstants())
+                .filter(each -> each.name().equals(name.getAsString()))
+                .findFirst()
+                .orElse(unknown);
     }
 }

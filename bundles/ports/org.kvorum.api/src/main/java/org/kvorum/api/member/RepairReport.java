@@ -13,6 +13,7 @@ import java.util.List;
  * @param appliedIndex its applied index; 0 while it does not run
  * @param revision its revision at about that index
  * @param vacancies the members that have left to be replaced, and whose address no member has yet
+ * @param upkeep its part in defragmentations, alarms and hand-overs
  */
 public record RepairReport(
         long memberId,
@@ -22,14 +23,15 @@ public record RepairReport(
         boolean blank,
         long appliedIndex,
         long revision,
-        List<MemberInfo> vacancies) {
+        List<MemberInfo> vacancies,
+        Upkeep upkeep) {
     public RepairReport {
         vacancies = List.copyOf(vacancies);
     }
 
     /** Returns the report of a member that does not run. */
     public static RepairReport idle(State state, String detail, boolean blank) {
-        return new RepairReport(0, state, detail, 0, blank, 0, 0, List.of());
+        return new RepairReport(0, state, detail, 0, blank, 0, 0, List.of(), Upkeep.NONE);
     }
 
     /** The states of a member. */

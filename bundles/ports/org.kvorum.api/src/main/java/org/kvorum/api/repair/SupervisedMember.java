@@ -30,6 +30,9 @@ public interface SupervisedMember {
     /** Returns the members that have left to be replaced, and whose address no member has yet. */
     List<MemberInfo> vacancies();
 
+    /** Returns how fast the member writes and applies entries. */
+    Pace pace();
+
     /** Returns the damage that the member has found. */
     Optional<Damage> damage();
 

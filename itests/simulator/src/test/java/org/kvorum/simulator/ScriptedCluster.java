@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.Member;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.PutRequest;
+import org.kvorum.env.sim.Simulation;
+
+/** Three members in virtual time, without random faults or clients. A test says what happens. */
+final class ScriptedCluster {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final Simulation simulation;
+    private final List<Machine> machines = new ArrayList<>();
+
+    /** Starts the members, and waits until they serve. A quota of 0 is the default. */
+    ScriptedCluster(long seed, int quotaBytes, String... flags) {
+        var scenario = Mixture.faults()
+                .and(Scenario.QUOTA_BYTES, quotaBytes)
+                .and(Scenario.SNAPSHOT_COUNT, 10_000)
+                .and(Scenario.SEGMENT_BYTES, 128 << 10)
+                .and(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
+                .of(seed);
+        var run = new Run(scenario, Sabotage.NONE, false);
+        simulation = run.simulation;
+        var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
+            throw new AssertionError(cause);
+        });
+        var network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
+        var arguments = new ArrayList<>(List.of(flags));
+        arguments.add("--initial-cluster=m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3)));
+        for (int number = 1; number <= 3; number++) {
+            var machine = new Machine(run, network, number, true, () -> arguments);
+            machines.add(machine);
+            assertThat(machine.start()).isEmpty();
+        }
+        await(() -> members().size() == 3 && members().stream().anyMatch(Member::isLeader));
+    }
+
+    List<Machine> machines() {
+        return machines;
+    }
+
+    List<Member> members() {
+        return machines.stream().flatMap(machine -> machine.member().stream()).toList();
+    }
+
+    Member leader() {
+        await(() -> members().stream().anyMatch(Member::isLeader));
+        return members().stream().filter(Member::isLeader).findFirst().orElseThrow();
+    }
+
+    Machine machineOf(Member member) {
+        return machines.stream()
+                .filter(machine -> machine.member().equals(Optional.of(member)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    void runFor(Duration duration) {
+        simulation.runFor(duration);
+    }
+
+    void await(BooleanSupplier condition) {
+        assertThat(simulation.runUntil(condition, TIMEOUT)).isTrue();
+    }
+
+    /** Waits for a request; returns whether it has succeeded. */
+    boolean succeeds(CompletableFuture<?> request) {
+        await(request::isDone);
+        return !request.isCompletedExceptionally();
+    }
+
+    static CompletableFuture<ApplyResult> put(Member member, String key, int valueBytes) {
+        var put = new PutRequest(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
+        return member.propose(put, Caller.process());
+    }
+
+    /** Counts the automatic actions of a kind in the histories of the running members. */
+    long actions(String action) {
+        return members().stream()
+                .flatMap(member -> member.diagnostics().repairs().history().stream())
+                .filter(event -> event.action().equals(action))
+                .count();
+    }
+}
