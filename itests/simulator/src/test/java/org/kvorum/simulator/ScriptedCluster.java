@@ -24,8 +24,9 @@ final class ScriptedCluster {
     private final List<Machine> machines = new ArrayList<>();
 
     /** Starts the members, and waits until they serve. A quota of 0 is the default. */
-    ScriptedCluster(long seed, int quotaBytes, String... flags) {
+    ScriptedCluster(long seed, int quotaBytes, boolean autoRepair, String... flags) {
         var scenario = Mixture.faults()
+                .and(Scenario.AUTO_REPAIR, autoRepair)
                 .and(Scenario.QUOTA_BYTES, quotaBytes)
                 .and(Scenario.SNAPSHOT_COUNT, 10_000)
                 .and(Scenario.SEGMENT_BYTES, 128 << 10)
@@ -52,6 +53,7 @@ final class ScriptedCluster {
     }
 
     List<Member> members() {
+        machines.forEach(Machine::hasNewMember);
         return machines.stream().flatMap(machine -> machine.member().stream()).toList();
     }
 

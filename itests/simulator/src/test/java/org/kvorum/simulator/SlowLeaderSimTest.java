@@ -4,6 +4,7 @@ package org.kvorum.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,8 +15,13 @@ final class SlowLeaderSimTest {
     /** A sync then takes from 125 to 500 ms. */
     private static final int SLOW = 250;
 
-    private final ScriptedCluster cluster = new ScriptedCluster(1, 0, "--auto-repair");
+    private final ScriptedCluster cluster = new ScriptedCluster(1, 0, true);
     private final Member first = cluster.leader();
+
+    @BeforeEach
+    void timeTheDisks() {
+        cluster.machines().forEach(machine -> machine.environment().showStallsInClocks());
+    }
 
     @ParameterizedTest
     @CsvSource({"250, 50", "250, 1000", "1000, 50", "1000, 1000"})

@@ -23,7 +23,7 @@ final class SpaceSimTest {
 
     @Test
     void fastFillingIsForecastWithItsPrefix() {
-        var cluster = new ScriptedCluster(1, 4 * QUOTA);
+        var cluster = new ScriptedCluster(1, 4 * QUOTA, false);
         var member = cluster.leader();
         for (int second = 0; second < 25; second++) {
             assertThat(cluster.succeeds(ScriptedCluster.put(member, "/hot/key", 2 * VALUE))).isTrue();
@@ -41,7 +41,7 @@ final class SpaceSimTest {
 
     @Test
     void withoutTheFlagAnOperatorCompactsAndDefragmentsDuringTheAlarm() {
-        var cluster = new ScriptedCluster(1, QUOTA);
+        var cluster = new ScriptedCluster(1, QUOTA, false);
         var member = fill(cluster);
         compact(cluster);
         cluster.runFor(Duration.ofSeconds(20));
@@ -54,14 +54,14 @@ final class SpaceSimTest {
 
     @Test
     void aRetentionEndsTheAlarmWithoutAnOperator() {
-        var cluster = new ScriptedCluster(1, QUOTA, "--auto-repair", "--auto-compaction-retention=10s");
+        var cluster = new ScriptedCluster(1, QUOTA, true, "--auto-compaction-retention=10s");
         awaitWrites(cluster, fill(cluster));
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void afterACompactionMembersDefragmentInTurnAndClearTheAlarm(long seed) {
-        var cluster = new ScriptedCluster(seed, QUOTA, "--auto-repair");
+        var cluster = new ScriptedCluster(seed, QUOTA, true);
         var member = fill(cluster);
         cluster.runFor(Duration.ofSeconds(20));
         assertThat(member.status().alarms()).isNotEmpty();
@@ -84,7 +84,7 @@ final class SpaceSimTest {
 
     @Test
     void theAlarmOfARemovedMemberIsCleared() {
-        var cluster = new ScriptedCluster(1, QUOTA, "--auto-repair");
+        var cluster = new ScriptedCluster(1, QUOTA, true);
         var member = cluster.leader();
         assertThat(cluster.succeeds(member.propose(new AlarmRequest(1, 42, 1), Caller.process()))).isTrue();
         awaitWrites(cluster, member);
@@ -94,7 +94,7 @@ final class SpaceSimTest {
 
     @Test
     void farFromTheQuotaADefragmentationWaitsForAMemberThatIsDown() {
-        var cluster = new ScriptedCluster(1, 4 * QUOTA, "--auto-repair");
+        var cluster = new ScriptedCluster(1, 4 * QUOTA, true);
         var member = cluster.leader();
         for (int i = 0; i < 100; i++) {
             assertThat(cluster.succeeds(ScriptedCluster.put(member, "key", VALUE))).isTrue();

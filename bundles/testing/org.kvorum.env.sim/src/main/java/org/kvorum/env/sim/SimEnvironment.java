@@ -28,6 +28,7 @@ public final class SimEnvironment implements Environment {
     private MemoryBudget memory = new MemoryBudget(1L << 30);
     private long tickerOrigin;
     private double clockRate = 1;
+    private boolean clocksShowStalls;
     private ToLongFunction<String> taskNanos = loop -> 0;
 
     SimEnvironment(Simulation simulation, String name, RandomGenerator random) {
@@ -48,7 +49,7 @@ public final class SimEnvironment implements Environment {
 
     /** Returns the time since the start of the simulation, as this machine measures it. */
     private long elapsed() {
-        return (long) (simulation.nanos() * clockRate);
+        return (long) ((clocksShowStalls ? simulation.leavesAt() : simulation.nanos()) * clockRate);
     }
 
     /** Returns the virtual time in which the clocks of this machine advance by at least this much. */
@@ -111,6 +112,14 @@ public final class SimEnvironment implements Environment {
     public void setClocks(long origin, double rate) {
         tickerOrigin = origin;
         clockRate = rate;
+    }
+
+    /**
+     * Lets a task see how long it has stalled, so that it can time a slow disk. Its clocks are then ahead of those of
+     * the other loops until it ends.
+     */
+    public void showStallsInClocks() {
+        clocksShowStalls = true;
     }
 
     /**
