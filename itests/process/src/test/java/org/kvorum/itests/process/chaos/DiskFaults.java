@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
@@ -18,7 +19,7 @@ final class DiskFaults {
     /** What members need for these faults. */
     static final List<String> FLAGS = List.of("--auto-repair", "--scrub-interval", "2s");
 
-    /** A member holds further repairs back. It forgets them with its disk. */
+    /** A member holds further repairs of one kind back, for a time that doubles. So then another one gets the fault. */
     private static final int REPAIRS_MAX = 3;
 
     private static final String FOUND = "the data of this member is damaged";
@@ -26,7 +27,12 @@ final class DiskFaults {
 
     private final KvorumCluster cluster;
     private final Random random;
-    private final Map<String, Integer> repairs = new HashMap<>();
+    private final Map<String, Integer> replacements = new HashMap<>();
+    private final Map<String, Integer> rebuilds = new HashMap<>();
+
+    private interface Fault {
+        void happen(ClusterMember member, long id) throws InterruptedException;
+    }
 
     DiskFaults(KvorumCluster cluster, Random random) {
         this.cluster = cluster;
@@ -34,20 +40,37 @@ final class DiskFaults {
     }
 
     void empty(ClusterMember member) throws InterruptedException {
-        long id = begin(member);
-        repairs.put(member.name(), 1);
+        cause(this::emptyNow, member, replacements);
+    }
+
+    void damageLog(ClusterMember member) throws InterruptedException {
+        cause(this::damageLogNow, member, replacements);
+    }
+
+    void damageStore(ClusterMember member) throws InterruptedException {
+        cause((chosen, id) -> damageStoreNow(chosen), member, rebuilds);
+    }
+
+    /** Waits until the earlier faults are over, and causes this one. */
+    private void cause(Fault fault, ClusterMember preferred, Map<String, Integer> repairs) throws InterruptedException {
+        var chosen = Stream.concat(Stream.of(preferred), cluster.members().stream())
+                .filter(member -> repairs.getOrDefault(member.name(), 0) < REPAIRS_MAX)
+                .findFirst();
+        if (chosen.isPresent()) {
+            repairs.merge(chosen.get().name(), 1, Integer::sum);
+            cluster.awaitHealthy();
+            fault.happen(chosen.get(), cluster.idOf(chosen.get()));
+        }
+    }
+
+    private void emptyNow(ClusterMember member, long id) throws InterruptedException {
         member.kill();
         member.wipe();
         member.spawn();
         cluster.awaitReplaced(member, id);
     }
 
-    void damageLog(ClusterMember member) throws InterruptedException {
-        if (wouldBeHeldBack(member)) {
-            empty(member);
-            return;
-        }
-        long id = begin(member);
+    private void damageLogNow(ClusterMember member, long id) throws InterruptedException {
         boolean atRest = random.nextBoolean();
         if (atRest) {
             member.kill();
@@ -59,12 +82,7 @@ final class DiskFaults {
         cluster.awaitReplaced(member, id);
     }
 
-    void damageStore(ClusterMember member) throws InterruptedException {
-        if (wouldBeHeldBack(member)) {
-            empty(member);
-            return;
-        }
-        begin(member);
+    private void damageStoreNow(ClusterMember member) throws InterruptedException {
         long found = findings(member);
         member.process().freeze();
         member.damageStore(LoadClient.PREFIX.toStringUtf8());
@@ -80,16 +98,6 @@ final class DiskFaults {
             member.spawn();
         }
         cluster.awaitHealthy();
-    }
-
-    private boolean wouldBeHeldBack(ClusterMember member) {
-        return REPAIRS_MAX < repairs.merge(member.name(), 1, Integer::sum);
-    }
-
-    /** Waits until the earlier faults are over, and returns the id of the member. */
-    private long begin(ClusterMember member) {
-        cluster.awaitHealthy();
-        return cluster.idOf(member);
     }
 
     private static long findings(ClusterMember member) {

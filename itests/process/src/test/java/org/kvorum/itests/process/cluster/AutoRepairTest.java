@@ -27,7 +27,7 @@ import org.kvorum.itests.process.MemberProcess;
 class AutoRepairTest {
     private static final String BALANCE = "balance=100";
     private static final String READY = "ready to serve client requests";
-    private static final String WAITS = "waits";
+    private static final String WAITS = "this member waits before it starts";
     private static final String STORE_REBUILT = "rebuild-store";
 
     /** Several rounds of a member that waits for its repair. */
@@ -157,8 +157,7 @@ class AutoRepairTest {
 
             for (var member : empty) {
                 await("a line that names only the third member", () -> member.process().log().stream()
-                        .filter(line -> line.contains(WAITS) && line.contains("m3"))
-                        .filter(line -> !line.contains("m1") && !line.contains("m2"))
+                        .filter(line -> line.contains(WAITS) && line.contains("waiting for m3"))
                         .findAny());
             }
             MemberProcess.pause(WHILE);
