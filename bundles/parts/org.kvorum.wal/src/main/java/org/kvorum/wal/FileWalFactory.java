@@ -110,8 +110,7 @@ public final class FileWalFactory implements WalFactory {
         return Optional.empty();
     }
 
-    static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names)
-            throws IOException {
+    static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names) throws IOException {
         try (var reader = new LogReader(disk, directory, names)) {
             var content = new LogContent(reader, WalSnapshot.START);
             content.readAll(false);
@@ -172,8 +171,8 @@ public final class FileWalFactory implements WalFactory {
                 .filter(record -> record.index() == start.index())
                 .toList();
         if (records.isEmpty()) {
-            throw new DamagedLogException("the log in " + directory + " has no snapshot record for index " + start.index()
-                    + ": " + LogReader.REMEDY);
+            throw new DamagedLogException("the log in " + directory + " has no snapshot record for index "
+                    + start.index() + ": " + LogReader.REMEDY);
         }
         if (records.stream().anyMatch(record -> record.term() != start.term())) {
             throw new DamagedLogException("the log in " + directory + " has the snapshot at index " + start.index()

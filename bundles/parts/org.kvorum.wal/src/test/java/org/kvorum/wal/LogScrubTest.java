@@ -13,8 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.HardState;
 
 final class LogScrubTest {
@@ -109,7 +109,9 @@ final class LogScrubTest {
             assertThatThrownBy(() -> scrub(wal)).hasMessageContaining("does not end with the checksum");
 
             log.disk.delete(segment(0));
-            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(DamagedLogException.class).hasMessageContaining("is missing");
+            assertThatThrownBy(() -> scrub(wal))
+                    .isInstanceOf(DamagedLogException.class)
+                    .hasMessageContaining("is missing");
         }
     }
 

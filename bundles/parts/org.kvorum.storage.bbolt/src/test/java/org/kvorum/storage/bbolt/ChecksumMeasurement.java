@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.bbolt;
 
-import org.kvorum.env.system.SystemEnvironment;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -13,6 +12,7 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
+import org.kvorum.env.system.SystemEnvironment;
 
 /**
  * Measures the CPU time of the checksums of pages, beside that of the engine's reads and writes; to be started by hand.
@@ -43,13 +43,16 @@ final class ChecksumMeasurement {
             });
             double read;
             try (var view = store.view()) {
-                read = nanos(RECORDS, () -> Objects.requireNonNull(view.get(Bucket.KEY, Bytes.bigEndian(random.nextInt(RECORDS)))));
+                read = nanos(
+                        RECORDS,
+                        () -> Objects.requireNonNull(view.get(Bucket.KEY, Bytes.bigEndian(random.nextInt(RECORDS)))));
             }
             var page = new byte[CHECKED_BYTES];
             // Each result changes the page, so that the compiler cannot drop the work.
             double checksum = nanos(RECORDS, () -> page[0] = (byte) Castagnoli.update(0, page, 0, page.length));
             double pagesPerPut = (double) store.diskBytes() / Layout.PAGE_BYTES / RECORDS;
-            System.out.printf(Locale.ROOT, "put:  %.0f ns, of which checksums %.0f ns%n", batch / BATCH, checksum * pagesPerPut);
+            System.out.printf(
+                    Locale.ROOT, "put:  %.0f ns, of which checksums %.0f ns%n", batch / BATCH, checksum * pagesPerPut);
             System.out.printf(Locale.ROOT, "read: %.0f ns, of which checksums %.0f ns%n", read, checksum);
         }
     }

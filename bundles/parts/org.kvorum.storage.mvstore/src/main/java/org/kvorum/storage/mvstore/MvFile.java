@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage.mvstore;
 
-import org.h2.mvstore.MVStoreException;
-import org.h2.mvstore.DataUtils;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.h2.mvstore.DataUtils;
+import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.SFChunk;
 import org.h2.mvstore.SingleFileStore;
 

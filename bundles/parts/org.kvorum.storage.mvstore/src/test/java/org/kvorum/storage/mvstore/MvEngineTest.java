@@ -221,7 +221,9 @@ final class MvEngineTest extends StorageEngineContract {
     }
 
     private void assertRefusedAsDamaged() {
-        assertThatThrownBy(this::open).isInstanceOf(DamagedStoreException.class).hasMessageContaining(file().toString());
+        assertThatThrownBy(this::open)
+                .isInstanceOf(DamagedStoreException.class)
+                .hasMessageContaining(file().toString());
     }
 
     /** The files that a kill leaves after one batch and after two. */

@@ -77,7 +77,9 @@ final class XodusEngineTest extends StorageEngineContract {
         }
         var file = logFile();
         Files.write(file, new byte[(int) Files.size(file)]);
-        assertThatThrownBy(this::open).isInstanceOf(DamagedStoreException.class).hasMessageContaining(directory.toString());
+        assertThatThrownBy(this::open)
+                .isInstanceOf(DamagedStoreException.class)
+                .hasMessageContaining(directory.toString());
     }
 
     @Test

@@ -15,8 +15,8 @@ import org.kvorum.api.transport.PeerClient;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A member that cannot run, because it has no data or damaged data. Only its port for peers is open. It takes no part in
- * the consensus. Call its methods on its loop; stages may complete on any thread.
+ * A member that cannot run, because it has no data or damaged data. Only its port for peers is open. It takes no part
+ * in the consensus. Call its methods on its loop; stages may complete on any thread.
  */
 @ProviderType
 public interface IdleMember {
@@ -36,8 +36,8 @@ public interface IdleMember {
     List<PeerCall> takeCalls();
 
     /**
-     * Finds the founders by the discovery mode; call it at most once. Fails with an explanation if they cannot be found,
-     * or if this member is not among them.
+     * Finds the founders by the discovery mode; call it at most once. Fails with an explanation if they cannot be
+     * found, or if this member is not among them.
      */
     CompletionStage<InitialCluster> founders();
 

@@ -56,10 +56,11 @@ public interface PeerClient extends AutoCloseable {
     CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
 
     /**
-     * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the member
-     * has taken it; it may still be lost.
+     * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the
+     * member has taken it; it may still be lost.
      */
-    CompletionStage<Void> propose(List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout);
+    CompletionStage<Void> propose(
+            List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout);
 
     /** Closes its connections. */
     @Override
