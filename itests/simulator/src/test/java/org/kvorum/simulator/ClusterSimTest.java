@@ -38,6 +38,15 @@ final class ClusterSimTest {
         assertThat(statistics.hasTooManyUndecided()).as(statistics.line()).isFalse();
     }
 
+    @Test
+    void endsWholeWithoutHelp() {
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            assertThat(Run.of(Scenario.ofRepair(seed), Sabotage.NONE, false).violations())
+                    .as("replay: itests/simulator/simulate --repair --seed " + seed)
+                    .isEmpty();
+        }
+    }
+
     static Stream<Arguments> rareEvents() {
         var alone = faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(8));
         var large = alone.and(Scenario.DATA, Scenario.Data.LARGE).and(Scenario.ASKS, Mixture.PUTS);
@@ -52,6 +61,14 @@ final class ClusterSimTest {
                                 "backups",
                                 "pauses of an applier")),
                 Arguments.of(large.and(Scenario.QUOTA_BYTES, 96 << 10), List.of("alarms at the quota")),
+                Arguments.of(
+                        Mixture.repairs(Fault.WRONG_BYTES, Fault.WRONG_PAGE, Fault.EMPTY_DISK)
+                                .and(Scenario.MEMBERS, 5),
+                        List.of(
+                                "stores rebuilt",
+                                "members that replaced themselves",
+                                "disks emptied during a repair",
+                                "repairs while another member is damaged")),
                 Arguments.of(resizing, List.of("growths from one voter", "removals down to one voter")),
                 Arguments.of(
                         faults(Fault.IO_ERROR, Fault.RESTART)

@@ -39,6 +39,11 @@ record Mixture(LongFunction<Scenario> scenarios) {
                 .and(Scenario.ASKS, Scenario.usualAsks());
     }
 
+    /** Returns three members that repair themselves, with frequent faults of these kinds only. */
+    static Mixture repairs(Fault... faults) {
+        return faults(faults).and(Scenario.AUTO_REPAIR, true).and(Scenario.THINK, Duration.ofMillis(400));
+    }
+
     /** Returns a short run of one member without faults. */
     static Mixture brief() {
         return faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(3));

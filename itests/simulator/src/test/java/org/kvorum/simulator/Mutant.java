@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import static org.kvorum.simulator.Scenario.SCRUB_INTERVAL;
 import static org.kvorum.simulator.Fault.BLACKOUT;
 import static org.kvorum.simulator.Fault.DELAY;
 import static org.kvorum.simulator.Fault.ENGINE_SWITCH;
@@ -18,6 +17,7 @@ import static org.kvorum.simulator.Fault.WRONG_FILE;
 import static org.kvorum.simulator.Interception.wrap;
 import static org.kvorum.simulator.Mixture.brief;
 import static org.kvorum.simulator.Mixture.faults;
+import static org.kvorum.simulator.Mixture.repairs;
 import static org.kvorum.simulator.Scenario.ASKS;
 import static org.kvorum.simulator.Scenario.BATCH_INTERVAL;
 import static org.kvorum.simulator.Scenario.CALM;
@@ -27,6 +27,7 @@ import static org.kvorum.simulator.Scenario.DURABLE_ENGINE;
 import static org.kvorum.simulator.Scenario.FAULTY;
 import static org.kvorum.simulator.Scenario.MEMBERS;
 import static org.kvorum.simulator.Scenario.PRE_VOTE;
+import static org.kvorum.simulator.Scenario.SCRUB_INTERVAL;
 import static org.kvorum.simulator.Scenario.SEGMENT_BYTES;
 import static org.kvorum.simulator.Scenario.SNAPSHOT_COUNT;
 import static org.kvorum.simulator.Scenario.STRICT_RECONFIG;
@@ -45,10 +46,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
@@ -64,14 +68,25 @@ import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.IdleMember;
+import org.kvorum.api.repair.Recovered;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.Transport;
@@ -731,6 +746,75 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** A member whose disk is empty starts under its old id, as if it were new. */
+    EMPTIED_MEMBER_VOTES(repairs(Fault.EMPTY_DISK)) {
+        @Override
+        public RepairFactory on(RepairFactory repairs) {
+            return recoveries(
+                    repairs, (idle, repair) -> idle.founders().thenApply(any -> new Recovered.Found(1)).toCompletableFuture());
+        }
+    },
+
+    /** A founder that does not answer counts as one without data. */
+    FOUNDED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
+        @Override
+        public RepairFactory on(RepairFactory repairs) {
+            var empty = Optional.of(RepairReport.idle(RepairReport.State.FOUNDING, "", true));
+            return answers(repairs, (method, answer) -> method.equals("repairReport") ? answer.exceptionally(silence -> empty) : answer);
+        }
+    },
+
+    /** One healthy member is enough for a repair: all others count as learners. */
+    REPAIR_WITHOUT_A_MAJORITY(repairs(Fault.MISPLACED_DISKS).and(Scenario.PRE_VOTE, true)) {
+        @Override
+        public RepairFactory on(RepairFactory repairs) {
+            return (settings, environment, memberships, metrics) -> answers(repairs, (method, answer) -> switch (method) {
+                        case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
+                        case "members" -> answer.thenApply(list -> withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
+                        default -> answer;
+                    })
+                    .open(settings.with(Setting.MAX_LEARNERS, 3L), environment, memberships, metrics);
+        }
+
+        private PeerClient.MemberList withOneVoter(PeerClient.MemberList list, String own) {
+            var voter = own.equals("m1") ? "m2" : "m1";
+            return new PeerClient.MemberList(
+                    list.clusterId(),
+                    list.members().stream()
+                            .map(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(), each.clientUrls(), !each.name().equals(voter)))
+                            .toList());
+        }
+    },
+
+    /** Nobody notices a flipped bit in the values that go into a snapshot for a repair. */
+    SNAPSHOT_FROM_A_DAMAGED_SOURCE(repairs(Fault.EMPTY_DISK).and(Scenario.SNAPSHOT_COUNT, 15).and(Scenario.CATCH_UP_ENTRIES, 1).and(ASKS, Mixture.PUTS)) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return parts.with(wrap(
+                    SnapshotFormat.class,
+                    parts.databases(),
+                    (method, arguments, call) -> arguments[0] instanceof StoreView view
+                            ? call.with(flipped(view), arguments[1])
+                            : call.with(arguments)));
+        }
+
+        private StoreView flipped(StoreView view) {
+            return wrap(StoreView.class, view, (method, arguments, call) -> {
+                var result = call.with(arguments);
+                return result instanceof Cursor cursor && Bucket.KEY.equals(arguments[0])
+                        ? wrap(Cursor.class, cursor, (inner, given, read) -> {
+                            if (!inner.equals("value")) {
+                                return read.with(given);
+                            }
+                            var value = cursor.value().toByteArray();
+                            value[value.length - 1] ^= 1;
+                            return Bytes.wrap(value);
+                        })
+                        : result;
+            });
+        }
+    },
+
     /** After a restart, a wrong list of free pages makes the engine write over a page that is in use. */
     LIVE_PAGE_TAKEN_FOR_FREE(faults(RESTART).and(MEMBERS, 1).and(ASKS, Mixture.PUTS)) {
         @Override
@@ -893,6 +977,26 @@ enum Mutant implements Sabotage {
         return wrap(KvStoreFactory.class, parts.stores(), (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof KvStore store ? wrap(KvStore.class, store, instead) : result;
+        });
+    }
+
+    private static RepairFactory recoveries(RepairFactory repairs, BiFunction<IdleMember, Repair, Object> instead) {
+        return (settings, environment, memberships, metrics) -> {
+            var repair = repairs.open(settings, environment, memberships, metrics);
+            return wrap(Repair.class, repair, (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof IdleMember idle
+                    ? instead.apply(idle, repair)
+                    : call.with(arguments));
+        };
+    }
+
+    /** Changes the answers that an idle member gets from the others. */
+    private static RepairFactory answers(
+            RepairFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
+        return recoveries(repairs, (idle, repair) -> {
+            var peers = wrap(PeerClient.class, idle.peers(), (method, arguments, call) -> call.with(arguments) instanceof CompletionStage<?> answer
+                    ? change.apply(method, answer.thenApply(Object.class::cast))
+                    : null);
+            return repair.recover(wrap(IdleMember.class, idle, (method, arguments, call) -> method.equals("peers") ? peers : call.with(arguments)));
         });
     }
 

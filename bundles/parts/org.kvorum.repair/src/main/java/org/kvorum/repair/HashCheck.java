@@ -86,11 +86,11 @@ final class HashCheck implements Duty {
         if (!comparable.containsAll(group)) {
             return Verdict.UNKNOWN;
         }
-        var all = hashes.largestGroup();
-        if (!all.contains(ownId) || !all.containsAll(group)) {
+        var same = hashes.equalTo(ownId);
+        if (!same.containsAll(group)) {
             return Verdict.THIS_DIFFERS;
         }
-        return all.containsAll(comparable) ? Verdict.AGREED : Verdict.OTHERS_DIFFER;
+        return same.containsAll(comparable) ? Verdict.AGREED : Verdict.OTHERS_DIFFER;
     }
 
     /** Returns whether a majority is at the same entry as this member, but at another revision. Pure. */
@@ -160,7 +160,7 @@ final class HashCheck implements Duty {
             case SPLIT -> raise(0, at + ", no majority of the members has the same keys");
             case OTHERS_DIFFER -> then.voters().stream()
                     .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
-                    .filter(voter -> !hashes.largestGroup().contains(voter.id()) && !then.reports().containsKey(voter.id()))
+                    .filter(voter -> !hashes.equalTo(then.ownId()).contains(voter.id()) && !then.reports().containsKey(voter.id()))
                     .forEach(voter -> cannotRepairItself(voter, at));
             default -> disarm(hashes.comparableWith(then.ownId()), then);
         }

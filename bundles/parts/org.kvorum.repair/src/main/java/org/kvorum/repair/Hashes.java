@@ -56,9 +56,14 @@ record Hashes(Map<Long, KvHash.Value> byMember) {
     /** Returns the largest group of members with the same hash. */
     Set<Long> largestGroup() {
         return byMember.keySet().stream()
-                .map(id -> comparableWith(id).stream().filter(other -> hashOf(other) == hashOf(id)).collect(Collectors.toSet()))
+                .map(this::equalTo)
                 .max(Comparator.comparingInt(Set::size))
                 .orElse(Set.of());
+    }
+
+    /** Returns the members that have the hash of one member, itself included. */
+    Set<Long> equalTo(long id) {
+        return comparableWith(id).stream().filter(other -> hashOf(other) == hashOf(id)).collect(Collectors.toSet());
     }
 
     /** Returns the members whose hash must equal that of one member, itself included. */
