@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -8,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -15,6 +18,7 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.StartException;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.command.Command;
 import org.kvorum.server.admission.Admission;
@@ -284,9 +288,7 @@ final class MemberAssembly {
         loops.watchBy(watchdog);
         watchdog.watchDisk("the disk of the log", loops.log(), raft.logWriter::probe);
         if (options.fsync()) {
-            watchdog.watchDisk("the disk of the database", loops.commit(), () -> runtime.environment()
-                    .disk()
-                    .syncDirectory(options.memberDirectory()));
+            watchdog.watchDisk("the disk of the database", loops.commit(), this::probeDirectory);
         }
         watchdog.start(new Watchdog.Consensus(
                 () -> raft.consensus.view().commit(),
@@ -294,6 +296,16 @@ final class MemberAssembly {
                 () -> state.machine.alarms().list(Alarms.CORRUPT).stream()
                         .anyMatch(alarm -> alarm.memberId() == data.memberId()),
                 raft.consensus::setIneligible));
+    }
+
+    /** The open files of a deleted directory still work, but nothing in them is durable. */
+    private void probeDirectory() throws IOException {
+        var directory = runtime.options().memberDirectory();
+        try {
+            runtime.environment().disk().syncDirectory(directory);
+        } catch (NoSuchFileException e) {
+            runtime.watchdog().damaged(new StartException(Damage.Part.LOG, directory + " was deleted or moved"));
+        }
     }
 
     /** Closes every part, even if one of them fails to close: the process may continue and start the member again. */
