@@ -5,5 +5,6 @@ name: default
 data-dir: default.etcd
 listen-client-urls: http://localhost:2379
 advertise-client-urls: http://localhost:2379
+auto-repair: true
 log-level: info
 log-outputs: [default]

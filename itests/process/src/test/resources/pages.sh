@@ -62,6 +62,7 @@ found() {
 # unit NUMBER: runs a member with the settings that kvorum@.service has on the host 10.0.0.NUMBER
 unit() {
     set -a
+    eval "$(sed -n 's/^Environment=\(ETCD_\)/\1/p' distro/systemd/kvorum@.service)"
     eval "$(sed "/_URLS=/s/10.0.0.1/10.0.0.$1/; s,127.0.0.1,127.0.0.$1," distro/systemd/member.env)"
     ETCD_NAME=m$1 ETCD_DATA_DIR=var/lib/kvorum-m$1 exec kvorum
 }
