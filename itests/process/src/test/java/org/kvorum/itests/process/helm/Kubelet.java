@@ -4,6 +4,8 @@ package org.kvorum.itests.process.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,13 +79,26 @@ final class Kubelet {
         return names;
     }
 
+    /** Returns what all pods of a name have logged. */
+    String log(String name) {
+        try {
+            return Files.exists(logFile(name)) ? Files.readString(logFile(name), StandardCharsets.ISO_8859_1) : "";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path logFile(String name) {
+        return folder.resolve(name + ".log");
+    }
+
     private void start(Json pod) throws IOException, InterruptedException {
         var name = pod.text("metadata.name");
         var address = "10.0.0." + ++lastAddress;
         var own = Files.createDirectory(folder.resolve("pod-" + address));
         var sandbox = new Sandbox(api, pod, own, address);
         var volumes = new Volumes(api, pod, own);
-        var process = sandbox.start(volumes, folder.resolve(name + ".log"));
+        var process = sandbox.start(volumes, logFile(name));
         running.put(pod.text("metadata.uid"), new Running(name, sandbox, volumes, process));
         api.patch(path(pod) + "/status", """
                 {'status': {'phase': 'Running', 'podIP': '%1$s', 'podIPs': [{'ip': '%1$s'}]}}
