@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
@@ -32,6 +33,9 @@ record DamagedFiles(Environment environment, ServerSettings options) {
 
     /** The files of the member's own directory that do not belong to a store. */
     private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "repairs", "engine");
+
+    /** The folders there that the running launcher uses: the settings that were changed at run time, and its caches. */
+    private static final Pattern OF_THE_LAUNCHER = Pattern.compile("config|cache-.*");
 
     /** Keeps other processes out of the data directory. */
     Closeable lock() throws IOException {
@@ -57,6 +61,13 @@ record DamagedFiles(Environment environment, ServerSettings options) {
             move(log, beside);
         }
         move(options.memberDirectory(), folder.resolve("member"));
+        var moved = MemberSettings.ownDirectory(folder);
+        for (var name : disk().list(moved)) {
+            if (OF_THE_LAUNCHER.matcher(name).matches()) {
+                disk().createDirectories(options.ownDirectory());
+                move(moved.resolve(name), options.ownDirectory().resolve(name));
+            }
+        }
         return folder;
     }
 
@@ -77,7 +88,8 @@ record DamagedFiles(Environment environment, ServerSettings options) {
             move(engine.path(), folder.resolve("engine"));
         }
         for (var name : disk().list(options.ownDirectory())) {
-            if (!NOT_OF_THE_STORE.contains(name)) {
+            if (!NOT_OF_THE_STORE.contains(name)
+                    && !OF_THE_LAUNCHER.matcher(name).matches()) {
                 move(options.ownDirectory().resolve(name), folder.resolve(name));
             }
         }
