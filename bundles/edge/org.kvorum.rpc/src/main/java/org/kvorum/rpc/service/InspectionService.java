@@ -68,6 +68,8 @@ public final class InspectionService extends MemberService {
                                 entry.getValue().state(),
                                 entry.getValue().detail()))
                         .toList();
-        return new Inspection.Repairs(status.enabled(), learnersMax, reports, status.history());
+        var own = status.reports().get(member.memberId());
+        return new Inspection.Repairs(
+                status.enabled(), learnersMax, reports, own == null ? List.of() : own.vacancies(), status.history());
     }
 }

@@ -37,12 +37,19 @@ public record Inspection(
      * @param enabled whether it has {@code --auto-repair}
      * @param learnersMax its {@code --max-learners}
      * @param reports what the members have last said about themselves, sorted by id
+     * @param vacancies the members that have left to be replaced, and have no successor yet
      * @param history its own last actions, oldest first; times are in whole milliseconds
      */
-    public record Repairs(boolean enabled, long learnersMax, List<Report> reports, List<RepairEvent> history) {
+    public record Repairs(
+            boolean enabled,
+            long learnersMax,
+            List<Report> reports,
+            List<MemberInfo> vacancies,
+            List<RepairEvent> history) {
         /** Copies the lists. */
         public Repairs {
             reports = List.copyOf(reports);
+            vacancies = List.copyOf(vacancies);
             history = List.copyOf(history);
         }
     }

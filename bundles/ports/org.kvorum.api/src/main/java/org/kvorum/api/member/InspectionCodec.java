@@ -20,7 +20,8 @@ import org.kvorum.bytes.WireWriter;
  * <pre>
  * 1 time in ms   2 joined   3 fault {1 damaged, 2 reason}   4 last index
  * 5 members {1 id, 2 name, 3 peer URLs, 4 client URLs, 5 learner}
- * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail}, 4 history {1 ms, 2 action, 3 reason}}
+ * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail}, 4 history {1 ms, 2 action, 3 reason},
+ *            5 vacancies, as members}
  * 7 space {1 forecasts {1 limit, 2 free bytes, 3 seconds}, 2 prefixes {1 prefix, 2 bytes, 3 bytes of history}}
  * </pre>
  */
@@ -63,6 +64,7 @@ final class InspectionCodec {
                     .string(2, event.action())
                     .string(3, event.reason()));
         }
+        repairs.vacancies().forEach(member -> out.message(5, body -> write(body, member)));
     }
 
     private static void write(WireWriter out, SpaceStatus space) {
@@ -104,7 +106,12 @@ final class InspectionCodec {
         var history = all(4, in)
                 .map(event -> new RepairEvent(
                         Instant.ofEpochMilli(findNumber(1, event)), findText(2, event), findText(3, event)));
-        return new Inspection.Repairs(findNumber(1, in) != 0, findNumber(2, in), reports.toList(), history.toList());
+        return new Inspection.Repairs(
+                findNumber(1, in) != 0,
+                findNumber(2, in),
+                reports.toList(),
+                all(5, in).map(InspectionCodec::member).toList(),
+                history.toList());
     }
 
     private static SpaceStatus space(Bytes in) {

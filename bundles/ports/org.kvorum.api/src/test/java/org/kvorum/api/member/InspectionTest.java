@@ -24,6 +24,7 @@ final class InspectionTest {
                         true,
                         2,
                         List.of(new Inspection.Report(-2, RepairReport.State.HELD_BACK, "for 15s")),
+                        List.of(new MemberInfo(3, "m3", List.of("p3"), List.of(), false)),
                         List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays"))),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
@@ -39,6 +40,6 @@ final class InspectionTest {
                 .toBytes();
 
         assertThat(Inspection.decode(response).repairs())
-                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of()));
+                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of(), List.of()));
     }
 }

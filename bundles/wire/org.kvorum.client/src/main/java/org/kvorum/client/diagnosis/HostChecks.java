@@ -95,7 +95,7 @@ final class HostChecks {
                     name,
                     "The certificate of its " + port + " port "
                             + (left.isNegative()
-                                    ? "ended " + Phrases.time(left.negated()) + " ago."
+                                    ? "ended " + Phrases.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
                                     : "ends in " + Phrases.time(left) + "."),
                     "Replace the files. New connections use them without a restart."));
         }

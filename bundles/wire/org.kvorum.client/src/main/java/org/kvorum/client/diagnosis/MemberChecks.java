@@ -6,6 +6,9 @@ import static org.kvorum.client.diagnosis.Finding.Severity.WARNING;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.client.diagnosis.Finding.Topic;
 
 /** Finds the members that do not work, are being repaired, or are behind. */
@@ -13,9 +16,19 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Facts facts, Roster roster) {
-        return roster.members().stream()
-                .flatMap(member -> condition(facts, roster, member).stream())
+        return Stream.concat(
+                        roster.members().stream().flatMap(member -> condition(facts, roster, member).stream()),
+                        roster.vacancies().stream().map(MemberChecks::vacancy))
                 .toList();
+    }
+
+    private static Finding vacancy(MemberInfo left) {
+        return new Finding(
+                WARNING,
+                Topic.REPAIR,
+                left.name(),
+                "It has left the member list to be replaced, and has not come back as a learner yet.",
+                "Nothing, if it runs: that takes seconds. Otherwise start it.");
     }
 
     private static Optional<Finding> condition(Facts facts, Roster roster, MemberState member) {
@@ -51,7 +64,7 @@ final class MemberChecks {
                         Topic.DATA,
                         "Its data is damaged",
                         roster.majorityWorks()
-                                ? "Stop it. " + replacement(member)
+                                ? "Stop it, " + replacement(member)
                                 : "Stop it, and keep its files. Then look again: without it, the majority may be lost.");
             case WAITING ->
                 about(
@@ -83,13 +96,19 @@ final class MemberChecks {
                         Topic.MEMBER,
                         "It does not answer",
                         roster.majorityWorks()
-                                ? "Start it, or read its log. If its data is gone: " + replacement(member)
+                                ? "Start it, or read its log. " + afterLoss(roster, member)
                                 : "Start it, or read its log.");
         };
     }
 
+    private static String afterLoss(Roster roster, MemberState member) {
+        return roster.repairs().stream().anyMatch(Inspection.Repairs::enabled)
+                ? "If its data is gone, start it all the same: with --auto-repair, it repairs itself."
+                : "If its data is gone, " + replacement(member);
+    }
+
     private static String replacement(MemberState member) {
-        return "Run 'member remove " + Long.toHexString(member.id())
+        return "run 'member remove " + Long.toHexString(member.id())
                 + "' and 'member add', and start it with an empty data directory.";
     }
 

@@ -66,7 +66,7 @@ final class MembershipChecks {
     }
 
     private void size() {
-        int voters = roster.voters().size();
+        int voters = votersAfterRepairs();
         if (voters == 1) {
             findings.add(new Finding(
                     NOTE, Topic.MEMBERSHIP, "", "There is only one voter.", "Keep backups, or add two members."));
@@ -88,6 +88,12 @@ final class MembershipChecks {
                         "To let it vote, run 'member promote " + Long.toHexString(learner.id()) + "'."));
             }
         }
+    }
+
+    private int votersAfterRepairs() {
+        return roster.members().size()
+                - idleLearners().size()
+                + roster.vacancies().size();
     }
 
     /** Returns the learners that are not part of a repair. */
@@ -156,15 +162,14 @@ final class MembershipChecks {
     }
 
     private void obstacles(long learnersMax) {
-        var learners = idleLearners();
-        if (roster.members().size() - learners.size() < VOTERS_FOR_REPAIR) {
+        if (votersAfterRepairs() < VOTERS_FOR_REPAIR) {
             findings.add(new Finding(
                     NOTE,
                     Topic.REPAIR,
                     "",
                     "--auto-repair cannot repair damaged data: that needs a majority without the damaged member.",
                     "Run at least three voters."));
-        } else if (learners.size() >= learnersMax) {
+        } else if (idleLearners().size() >= learnersMax) {
             findings.add(new Finding(
                     WARNING,
                     Topic.REPAIR,

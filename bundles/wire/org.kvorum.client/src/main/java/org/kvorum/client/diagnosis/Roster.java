@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
 
 /**
@@ -106,6 +108,22 @@ record Roster(List<MemberState> members, List<Observation> strangers) {
                 .flatMap(seen -> seen.status().alarms().stream())
                 .filter(alarm -> alarm.alarm() == kind)
                 .map(AlarmRequest::memberId)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns what the members of Kvorum that have a leader, and so are up to date, know about repairs. */
+    List<Inspection.Repairs> repairs() {
+        return observations().stream()
+                .filter(Observation::hasLeader)
+                .flatMap(seen -> seen.inspection().map(Inspection::repairs).stream())
+                .toList();
+    }
+
+    /** Returns the members that have left to be replaced, and have no successor yet. */
+    List<MemberInfo> vacancies() {
+        return repairs().stream()
+                .flatMap(known -> known.vacancies().stream())
                 .distinct()
                 .toList();
     }

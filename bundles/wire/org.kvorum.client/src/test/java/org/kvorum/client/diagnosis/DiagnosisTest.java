@@ -52,7 +52,11 @@ final class DiagnosisTest {
         return Stream.of(
                 row("three", three(), "HEALTHY 1", "It tolerates 1 failure now"),
                 row("five", new Scene(5), "HEALTHY 2", "count on 5 of 5 voters, and needs 3"),
-                row("one of three down", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "member remove 3"),
+                row(
+                        "one of three down",
+                        three().down(3).all(m -> m.kvorum = false),
+                        "DEGRADED 0; WARNING MEMBER m3",
+                        "member remove 3"),
                 row("one of five down", new Scene(5).down(2), "DEGRADED 1; WARNING MEMBER m2", "connection refused"),
                 row(
                         "hidden from the observer",
@@ -170,6 +174,8 @@ final class DiagnosisTest {
                         three().with(2, m -> m.autoRepair = false),
                         "HEALTHY 1; NOTE REPAIR",
                         "off on m2"),
+                row("between two ids", three().vacated(3), "DEGRADED 0; WARNING REPAIR m3", "left the member list"),
+                row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
                 row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
                 row("alone", new Scene(1), "HEALTHY 0; NOTE MEMBERSHIP; NOTE REPAIR", "at least three voters"),
                 row(
@@ -180,7 +186,7 @@ final class DiagnosisTest {
                 row(
                         "the learner of a repair",
                         three().with(3, m -> m.learner = true).reported(3, State.REPAIRING),
-                        "DEGRADED 0; WARNING REPAIR m3; NOTE MEMBERSHIP",
+                        "DEGRADED 0; WARNING REPAIR m3",
                         "being repaired"));
     }
 

@@ -30,6 +30,7 @@ final class Scene {
     private final Map<String, String> failures = new HashMap<>();
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
     private final List<Inspection.Report> reports = new ArrayList<>();
+    private final List<MemberInfo> vacancies = new ArrayList<>();
     private final List<AlarmRequest> alarms = new ArrayList<>();
 
     /** One member. */
@@ -102,6 +103,12 @@ final class Scene {
         return down(id);
     }
 
+    Scene vacated(long id) {
+        actors.remove(id);
+        vacancies.add(new MemberInfo(id, "m" + id, List.of("peer"), List.of(), false));
+        return this;
+    }
+
     Scene alarm(long id, int kind) {
         alarms.add(new AlarmRequest(0, id, kind));
         return this;
@@ -148,7 +155,7 @@ final class Scene {
                 actor.fault,
                 actor.lastIndex,
                 members,
-                new Inspection.Repairs(actor.autoRepair, 1, reports, actor.history),
+                new Inspection.Repairs(actor.autoRepair, 1, reports, vacancies, actor.history),
                 actor.space);
         return new Observation(
                 url(id),

@@ -47,8 +47,7 @@ final class Requests implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> ask(String endpoint, Method method, Bytes request, Function<Bytes, T> decoder) {
-        return bounded(start(() -> client.askQuietly(endpoint, method, request)).thenCompose(response -> response))
-                .thenApply(decoder);
+        return bounded(start(() -> decoder.apply(client.askQuietly(endpoint, method, request).get())));
     }
 
     CompletableFuture<Page> page(String endpoint, String path) {
