@@ -22,7 +22,6 @@ final class DiskFaults {
     /** A member holds further repairs of one kind back, for a time that doubles. So then another one gets the fault. */
     private static final int REPAIRS_MAX = 3;
 
-    private static final String FOUND = "the data of this member is damaged";
     private static final int LOOKS_MAX = 40;
 
     private final KvorumCluster cluster;
@@ -101,6 +100,6 @@ final class DiskFaults {
     }
 
     private static long findings(ClusterMember member) {
-        return member.process().log().stream().filter(line -> line.contains(FOUND)).count();
+        return member.process().log().stream().filter(line -> line.contains(ClusterMember.DAMAGE_FOUND)).count();
     }
 }

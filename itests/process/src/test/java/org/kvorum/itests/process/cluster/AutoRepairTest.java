@@ -92,7 +92,14 @@ class AutoRepairTest {
         var member = cluster.anyBut(cluster.awaitLeader());
         var ids = cluster.ids();
 
-        await("the value to be in the file", () -> Optional.of(member.damageStore(BALANCE)).filter(found -> found));
+        // Again and again, because a commit may write the value anew.
+        await("the scrub to find the bit", () -> {
+            boolean found = member.hasLogged(ClusterMember.DAMAGE_FOUND);
+            if (!found) {
+                member.damageStore(BALANCE);
+            }
+            return Optional.of(found).filter(Boolean::booleanValue);
+        });
 
         member.awaitLine(STORE_REBUILT, PATIENCE);
         assertWhole();

@@ -15,6 +15,9 @@ import org.kvorum.itests.process.MemberProcess;
 
 /** A member of a cluster of processes, with a client that uses only this member. One thread at a time. */
 public final class ClusterMember implements AutoCloseable {
+    /** The beginning of the line that a member logs when it finds damage. */
+    public static final String DAMAGE_FOUND = "the data of this member is damaged";
+
     private static final int IN_METADATA_RECORD = 40;
 
     private final MemberProcess process;
@@ -96,15 +99,14 @@ public final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** Flips a bit in each copy of the text in the member's database, and returns whether there was one. */
-    public boolean damageStore(String text) {
+    /** Flips a bit in each copy of the text in the member's database. */
+    public void damageStore(String text) {
         var database = unit.dataDirectory().resolve("member/snap/db");
         try {
             var content = Files.readString(database, StandardCharsets.ISO_8859_1);
             for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
                 flip(database, at);
             }
-            return content.contains(text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
