@@ -61,7 +61,7 @@ final class SlowLeaderSimTest {
     void aShortSlownessIsTolerated() {
         long term = first.term();
         cluster.machineOf(first).disk().slow(SLOW);
-        write(2, 200);
+        write(1, 200);
         cluster.machineOf(first).disk().slow(1);
         write(5, 200);
         assertThat(first.term()).isEqualTo(term);

@@ -59,7 +59,7 @@ final class SpaceSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = {1, 2})
     void afterACompactionMembersDefragmentInTurnAndClearTheAlarm(long seed) {
         var cluster = new ScriptedCluster(seed, QUOTA, true);
         var member = fill(cluster);

@@ -15,7 +15,7 @@ final class SlowLeaderPolicy {
     /** The number of rounds in which a successor must have been faster. */
     static final int ROUNDS = 4;
 
-    private static final Duration SLOW_FOR = Duration.ofMillis(2500);
+    private static final Duration SLOW_FOR = Duration.ofSeconds(2);
     private static final int TIMES_FASTER = 4;
     private static final Duration FIRST_REST = Duration.ofSeconds(30);
     private static final Duration LONGEST_REST = Duration.ofMinutes(32);

@@ -15,8 +15,8 @@ final class SlowLeaderPolicyTest {
     @ParameterizedTest
     @CsvSource({
         // slow for, the others in the first round, the others since then, successor
-        "2500, 5; 2, 5; 2, 3",
-        "2400, 5; 2, 5; 2, 0",
+        "2000, 5; 2, 5; 2, 3",
+        "1900, 5; 2, 5; 2, 0",
         "9000, 300; 400, 300; 400, 0",
         "9000, 101; 100, 101; 100, 3",
         "9000, 5; 300, 5; 2, 2",

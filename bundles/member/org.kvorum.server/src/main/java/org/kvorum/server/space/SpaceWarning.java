@@ -3,6 +3,7 @@ package org.kvorum.server.space;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
                 .addKeyValue("free-bytes", forecast.freeBytes())
                 .addKeyValue("full-in", Duration.ofSeconds(forecast.secondsUntilFull()))
                 .addKeyValue(
-                        "full-at", now.plusSeconds(forecast.secondsUntilFull()).toString())
+                        "full-at", now.plusSeconds(forecast.secondsUntilFull()).truncatedTo(ChronoUnit.SECONDS).toString())
                 .addKeyValue(
                         "largest-prefixes",
                         prefixes.stream().map(SpaceWarning::describe).collect(Collectors.joining("; ")))

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.transport.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Upkeep;
+
+final class UpkeepMessageTest {
+    @ParameterizedTest
+    @CsvSource({"WAITING, true, 300, false", "NONE, false, 0, true"})
+    void theUpkeepArrivesWithTheReport(Upkeep.Defragmentation step, boolean room, long delay, boolean resting) {
+        var upkeep = new Upkeep(step, room, delay, resting);
+        var report = new RepairReport(-1, RepairReport.State.HEALTHY, "", 2, false, 3, 4, List.of(), upkeep);
+        var json = JsonParser.parseString(RepairMessage.write(report)).getAsJsonObject();
+        assertThat(RepairMessage.read(json)).isEqualTo(report);
+    }
+}
