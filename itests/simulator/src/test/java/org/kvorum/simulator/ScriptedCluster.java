@@ -39,7 +39,8 @@ final class ScriptedCluster {
         });
         var network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
         var arguments = new ArrayList<>(List.of(flags));
-        arguments.add("--initial-cluster=m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3)));
+        arguments.add(
+                "--initial-cluster=m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3)));
         for (int number = 1; number <= 3; number++) {
             var machine = new Machine(run, network, number, true, () -> arguments);
             machines.add(machine);

@@ -42,7 +42,10 @@ final class SlowLeaderSimTest {
 
     @Test
     void theSuccessorIsTheFastOne() {
-        var fast = cluster.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow();
+        var fast = cluster.members().stream()
+                .filter(each -> !each.isLeader())
+                .findFirst()
+                .orElseThrow();
         cluster.machines().forEach(machine -> machine.disk().slow(SLOW));
         cluster.machineOf(fast).disk().slow(1);
         write(5, 200);

@@ -26,7 +26,8 @@ final class SpaceSimTest {
         var cluster = new ScriptedCluster(1, 4 * QUOTA, false);
         var member = cluster.leader();
         for (int second = 0; second < 25; second++) {
-            assertThat(cluster.succeeds(ScriptedCluster.put(member, "/hot/key", 2 * VALUE))).isTrue();
+            assertThat(cluster.succeeds(ScriptedCluster.put(member, "/hot/key", 2 * VALUE)))
+                    .isTrue();
             cluster.runFor(Duration.ofSeconds(1));
         }
         var space = member.diagnostics().space();
@@ -47,7 +48,8 @@ final class SpaceSimTest {
         cluster.runFor(Duration.ofSeconds(20));
         assertThat(member.status().dbSizeBytes()).isGreaterThan(QUOTA / 2);
 
-        assertThat(cluster.succeeds(member.maintenance().defragment(Caller.process()))).isTrue();
+        assertThat(cluster.succeeds(member.maintenance().defragment(Caller.process())))
+                .isTrue();
         assertThat(member.status().dbSizeBytes()).isLessThan(QUOTA / 4);
         assertThat(member.status().alarms()).isNotEmpty();
     }
@@ -73,7 +75,9 @@ final class SpaceSimTest {
         compact(cluster);
         var order = new LinkedHashSet<Member>();
         cluster.await(() -> {
-            var active = cluster.members().stream().filter(SpaceSimTest::isDefragmenting).toList();
+            var active = cluster.members().stream()
+                    .filter(SpaceSimTest::isDefragmenting)
+                    .toList();
             assertThat(active).hasSizeLessThan(2);
             order.addAll(active);
             return member.status().alarms().isEmpty();
@@ -86,7 +90,8 @@ final class SpaceSimTest {
     void theAlarmOfARemovedMemberIsCleared() {
         var cluster = new ScriptedCluster(1, QUOTA, true);
         var member = cluster.leader();
-        assertThat(cluster.succeeds(member.propose(new AlarmRequest(1, 42, 1), Caller.process()))).isTrue();
+        assertThat(cluster.succeeds(member.propose(new AlarmRequest(1, 42, 1), Caller.process())))
+                .isTrue();
         awaitWrites(cluster, member);
         cluster.runFor(Duration.ofSeconds(2));
         assertThat(cluster.actions("clear-nospace")).isOne();
@@ -97,9 +102,13 @@ final class SpaceSimTest {
         var cluster = new ScriptedCluster(1, 4 * QUOTA, true);
         var member = cluster.leader();
         for (int i = 0; i < 100; i++) {
-            assertThat(cluster.succeeds(ScriptedCluster.put(member, "key", VALUE))).isTrue();
+            assertThat(cluster.succeeds(ScriptedCluster.put(member, "key", VALUE)))
+                    .isTrue();
         }
-        var down = cluster.machineOf(cluster.members().stream().filter(each -> !each.isLeader()).findFirst().orElseThrow());
+        var down = cluster.machineOf(cluster.members().stream()
+                .filter(each -> !each.isLeader())
+                .findFirst()
+                .orElseThrow());
         down.kill();
         compact(cluster);
         cluster.runFor(Duration.ofSeconds(30));
@@ -107,7 +116,8 @@ final class SpaceSimTest {
 
         assertThat(down.start()).isEmpty();
         cluster.await(() -> cluster.actions("defragment") == 3);
-        cluster.await(() -> cluster.members().stream().allMatch(each -> each.status().dbSizeBytes() < QUOTA / 4));
+        cluster.await(
+                () -> cluster.members().stream().allMatch(each -> each.status().dbSizeBytes() < QUOTA / 4));
     }
 
     private static boolean isDefragmenting(Member member) {
@@ -127,7 +137,8 @@ final class SpaceSimTest {
     private static void compact(ScriptedCluster cluster) {
         var leader = cluster.leader();
         var compaction = new CompactionRequest(leader.status().revision(), false);
-        assertThat(cluster.succeeds(leader.propose(compaction, Caller.process()))).isTrue();
+        assertThat(cluster.succeeds(leader.propose(compaction, Caller.process())))
+                .isTrue();
     }
 
     private static void awaitWrites(ScriptedCluster cluster, Member member) {

@@ -64,7 +64,9 @@ final class DefragmentationDuty implements Duty {
     private void claim(Situation now, String reason) {
         step = Defragmentation.ACTIVE;
         // A member that hangs must not keep the cluster from accepting writes again.
-        var asked = Room.alarmed(now.status()).isEmpty() ? now.connected() : now.reports().keySet();
+        var asked = Room.alarmed(now.status()).isEmpty()
+                ? now.connected()
+                : now.reports().keySet();
         var others = now.members().stream()
                 .filter(other -> other.id() != now.ownId() && asked.contains(other.id()))
                 .toList();

@@ -45,14 +45,18 @@ final class SlowLeaderPolicy {
     }
 
     private static boolean isAvailable(@Nullable RepairReport report, long committed) {
-        return report != null && committed <= report.appliedIndex() && !report.upkeep().resting();
+        return report != null
+                && committed <= report.appliedIndex()
+                && !report.upkeep().resting();
     }
 
     private static long worstDelayMillis(long id, List<Situation> rounds) {
         return rounds.stream()
                 .mapToLong(round -> {
                     var report = round.reports().get(id);
-                    return report != null && round.isHealthy(id) ? report.upkeep().delayMillis() : Long.MAX_VALUE;
+                    return report != null && round.isHealthy(id)
+                            ? report.upkeep().delayMillis()
+                            : Long.MAX_VALUE;
                 })
                 .max()
                 .orElseThrow();
@@ -66,9 +70,9 @@ final class SlowLeaderPolicy {
      * @param sinceLast the time since that one began
      */
     static Duration rest(Duration last, Duration sinceLast) {
-        if (last.multipliedBy(4).compareTo(sinceLast) <= 0) {
+        if (4 * last.toNanos() <= sinceLast.toNanos()) {
             return FIRST_REST;
         }
-        return last.compareTo(LONGEST_REST) < 0 ? last.multipliedBy(2) : LONGEST_REST;
+        return last.compareTo(LONGEST_REST) < 0 ? last.plus(last) : LONGEST_REST;
     }
 }

@@ -64,7 +64,8 @@ final class DefragmentationPolicyTest {
         for (int i = 0; i < runs; i++) {
             policy = policy.after(stuck, stuck, 0);
         }
-        assertThat(policy.reason(room(99, inUse, 100), seconds * SECOND).isPresent()).isEqualTo(expected);
+        assertThat(policy.reason(room(99, inUse, 100), seconds * SECOND).isPresent())
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

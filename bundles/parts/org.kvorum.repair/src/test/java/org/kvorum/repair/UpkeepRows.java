@@ -56,10 +56,14 @@ final class UpkeepRows {
         var upkeep = new Upkeep(
                 named(Defragmentation.NONE, words),
                 words.contains("room"),
-                words.stream().filter(word -> word.matches("[0-9]+")).mapToLong(Long::parseLong).sum(),
+                words.stream()
+                        .filter(word -> word.matches("[0-9]+"))
+                        .mapToLong(Long::parseLong)
+                        .sum(),
                 words.contains("resting"));
         long applied = words.contains("behind") ? 50 : 100;
-        return new RepairReport(id, named(RepairReport.State.HEALTHY, words), "", 1, false, applied, 1, List.of(), upkeep);
+        return new RepairReport(
+                id, named(RepairReport.State.HEALTHY, words), "", 1, false, applied, 1, List.of(), upkeep);
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

@@ -46,7 +46,10 @@ record SpaceWarning(double seconds, Forecast forecast) {
                 .addKeyValue("free-bytes", forecast.freeBytes())
                 .addKeyValue("full-in", Duration.ofSeconds(forecast.secondsUntilFull()))
                 .addKeyValue(
-                        "full-at", now.plusSeconds(forecast.secondsUntilFull()).truncatedTo(ChronoUnit.SECONDS).toString())
+                        "full-at",
+                        now.plusSeconds(forecast.secondsUntilFull())
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString())
                 .addKeyValue(
                         "largest-prefixes",
                         prefixes.stream().map(SpaceWarning::describe).collect(Collectors.joining("; ")))

@@ -58,8 +58,8 @@ public final class SpaceWatch implements AutoCloseable {
         this.quota = quota;
         this.store = store;
         this.startNanos = runtime.ticker().nanos();
-        this.metrics = new SpaceMetrics(
-                runtime.metrics(), runtime.options().get(Setting.METRICS_WITH_NAMES), () -> status);
+        this.metrics =
+                new SpaceMetrics(runtime.metrics(), runtime.options().get(Setting.METRICS_WITH_NAMES), () -> status);
     }
 
     /** Starts to measure. */
@@ -122,7 +122,8 @@ public final class SpaceWatch implements AutoCloseable {
         if (0 <= quotaBytes) {
             // The file counts for the quota, but it grows only when its free pages are used up.
             var inUse = new Point(seconds, quota.backend().sizeInUseBytes());
-            forecasts.add(forecast(Limit.QUOTA, inUse, quotaBytes, quotaBytes - quota.backend().sizeBytes()));
+            forecasts.add(forecast(
+                    Limit.QUOTA, inUse, quotaBytes, quotaBytes - quota.backend().sizeBytes()));
         }
         var heap = new Point(seconds, quota.heap().bytes());
         long heapBytes = quota.heap().limit();
@@ -136,7 +137,9 @@ public final class SpaceWatch implements AutoCloseable {
         var before = growths.get(limit);
         var growth = before == null ? Growth.from(used) : before.with(used);
         growths.put(limit, growth);
-        return freeBytes <= 0 ? new Forecast(limit, 0, 0) : new Forecast(limit, freeBytes, growth.secondsUntil(limitBytes));
+        return freeBytes <= 0
+                ? new Forecast(limit, 0, 0)
+                : new Forecast(limit, freeBytes, growth.secondsUntil(limitBytes));
     }
 
     private OptionalLong freeDiskBytes() {

@@ -31,7 +31,11 @@ final class GrowthTest {
                 row("slow", t -> t / 100.0, 2 * HOUR, 92_800),
                 row("a batch each minute", t -> Math.floorDiv(t, 60), HOUR, 56_400),
                 row("rising teeth", t -> t / 50.0 + t % 60, 2 * HOUR + 30, 39_800),
-                row("a tooth that outgrows the others", t -> t < HOUR ? t % 600 / 6.0 : 3.0 * (t - HOUR), HOUR + 30, 303),
+                row(
+                        "a tooth that outgrows the others",
+                        t -> t < HOUR ? t % 600 / 6.0 : 3.0 * (t - HOUR),
+                        HOUR + 30,
+                        303),
                 row("teeth that have ended", t -> t < HOUR ? t % 300 / 3.0 : (t - HOUR) / 3.0, HOUR + 420, 2580),
                 row("again after a clean-up", t -> t < HOUR ? t / 4.0 : 2.0 * (t - HOUR), HOUR + 30, 470));
     }
