@@ -21,6 +21,7 @@ import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
@@ -153,7 +154,7 @@ final class RecoveryPolicyTest {
         peers.clear();
         peers.put(1, () -> idle(1, State.EMPTY));
         assertWaits("waiting for m2 (http://m2)");
-        var blank = new RepairReport(2, State.HEALTHY, "", 5, true, 3, 1, List.of());
+        var blank = new RepairReport(2, State.HEALTHY, "", 5, true, 3, 1, List.of(), Upkeep.NONE);
         peers.put(2, () -> new Peer(urls(2), blank, list(), false));
         assertThat(decide()).isEqualTo(new Step.Convince(5));
     }
@@ -208,7 +209,7 @@ final class RecoveryPolicyTest {
     }
 
     private RepairReport report(long id, State state) {
-        return new RepairReport(id, state, "", 2, false, 100, 50, vacancies);
+        return new RepairReport(id, state, "", 2, false, 100, 50, vacancies, Upkeep.NONE);
     }
 
     private PeerClient.MemberList list() {
