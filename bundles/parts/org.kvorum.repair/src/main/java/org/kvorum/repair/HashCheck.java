@@ -31,6 +31,9 @@ final class HashCheck implements Duty {
     private static final int ACTIVATE = 1;
     private static final int DEACTIVATE = 2;
 
+    /** The time for one answer. A member reads all of its records for it. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
     /** The pause is this many times as long as the comparison, for each member that compares. */
     private static final int PAUSE_FACTOR = 100;
 
@@ -138,7 +141,7 @@ final class HashCheck implements Duty {
                         .orElse(0);
         var unused = Hashes.ask(asked, revision, (each, at) -> each.id() == now.ownId()
                         ? member.offload(() -> member.keys().store().hashKv(at))
-                        : Hashes.ofPeer(supervised.peers(), member.clusterId(), each, at))
+                        : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, PATIENCE))
                 .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, now)));
     }
 

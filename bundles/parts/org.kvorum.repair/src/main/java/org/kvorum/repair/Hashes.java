@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.transport.PeerClient;
 
 /**
  * The hashes of the keys of several members, grouped by their value. Only hashes of the same revision and the same
@@ -25,14 +23,6 @@ import org.kvorum.api.transport.PeerClient;
  * @param byMember the hashes by the id of the member
  */
 record Hashes(Map<Long, KvHash.Value> byMember) {
-    /** The time for one answer. A member reads all of its records for it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-
-    /** Returns the question for another member. */
-    static CompletionStage<KvHash> ofPeer(PeerClient client, long clusterId, MemberInfo member, long revision) {
-        return client.hashKv(member.peerUrls(), clusterId, revision, PATIENCE);
-    }
-
     /**
      * Asks all members at once. Never fails.
      *

@@ -53,6 +53,10 @@ final class Recovery {
     private long foundingNanos;
     private Facts.Turn turn = Facts.Turn.NONE;
     private boolean comparing;
+
+    /** The time for a hash. It grows when it has not been enough, because the size of the data is not known here. */
+    private Duration patience = Duration.ofSeconds(20);
+
     private @Nullable Set<Long> agreeing;
     private long comparedUntilNanos;
     private @Nullable MemberInfo left;
@@ -162,14 +166,18 @@ final class Recovery {
             return;
         }
         comparing = true;
+        long begunNanos = context.nanos();
         tell(State.REPAIRING, "comparing the hashes of the other members");
         // After a failure, the revision may be one that a member has compacted.
-        var unused = Hashes.ask(majority.healthy(), agreeing == null ? majority.revision() : 0, (other, revision) -> Hashes.ofPeer(member.peers(), majority.clusterId(), other, revision))
+        var unused = Hashes.ask(majority.healthy(), agreeing == null ? majority.revision() : 0, (other, revision) -> member.peers().hashKv(other.peerUrls(), majority.clusterId(), revision, patience))
                 .thenAcceptAsync(
                         hashes -> {
                             var group = hashes.largestGroup();
                             boolean all = group.size() == majority.healthy().size();
                             comparing = false;
+                            if (patience.toNanos() <= context.nanos() - begunNanos) {
+                                patience = patience.multipliedBy(2);
+                            }
                             agreeing = group;
                             comparedUntilNanos = context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos();
                         },
