@@ -38,7 +38,7 @@ public record Survivor(MemberState member, Observation observation, String loss)
         var text = new StringJoiner(" ")
                 .add("It has everything up to revision " + status.revision() + " (log index " + status.committedIndex()
                         + ").")
-                .add("Later writes are lost, even if they were acknowledged; how many there are, only "
+                .add("A recovery loses later writes, even if they were acknowledged; how many there are, only "
                         + roster.names(roster.members().stream()
                                 .filter(other -> other.observation().isEmpty())
                                 .map(MemberState::id))
@@ -46,7 +46,7 @@ public record Survivor(MemberState member, Observation observation, String loss)
         long uncommitted = seen.inspection().map(Inspection::lastIndex).orElse(0L) - status.committedIndex();
         if (uncommitted > 0) {
             text.add("The log of " + member.name() + " goes on to index " + (status.committedIndex() + uncommitted)
-                    + "; that part is not known to be committed, and is discarded.");
+                    + "; that part is not known to be committed, and would be discarded.");
         }
         roster.observations().stream()
                 .filter(other -> other.status().committedIndex() > status.committedIndex())
