@@ -89,6 +89,7 @@ final class Machine {
     private @Nullable Throwable broken;
     private @Nullable Throwable refusal;
     private int incarnation;
+    private int attended;
     private double hiccups;
     private boolean hasServed;
     private boolean removed;
@@ -216,6 +217,7 @@ final class Machine {
                 this::failed);
         refusal = null;
         follow(started);
+        findMember();
         var reason = refusal;
         return reason == null ? Optional.empty() : refused(reason, before);
     }
@@ -229,21 +231,24 @@ final class Machine {
         });
     }
 
-    /** Returns whether the process has just begun to run a member. */
+    /** Returns whether the process has begun to run a member since the last call. */
     boolean hasNewMember() {
-        if (started == null || running != null) {
-            return false;
+        findMember();
+        boolean isNew = running != null && attended != incarnation;
+        attended = isNew ? incarnation : attended;
+        return isNew;
+    }
+
+    private void findMember() {
+        var now = started == null || running != null ? null : started.running().orElse(null);
+        if (now != null) {
+            running = now;
+            process = Optional.of(run.sabotage.on(now));
+            forcing = false;
+            if (healed) {
+                now.reconfigure(settings());
+            }
         }
-        running = started.running().orElse(null);
-        if (running == null) {
-            return false;
-        }
-        process = Optional.of(run.sabotage.on(running));
-        forcing = false;
-        if (healed) {
-            running.reconfigure(settings());
-        }
-        return true;
     }
 
     /** Ends a process whose start has failed; returns the reason if there is no injected fault. */

@@ -175,7 +175,7 @@ final class World {
 
     /** A member that was repaired often is held back for minutes. */
     private Duration healingMax() {
-        return scenario.get(Scenario.AUTO_REPAIR) ? HEALING_MAX.multipliedBy(10) : HEALING_MAX;
+        return scenario.get(Scenario.AUTO_REPAIR) ? Duration.ofMinutes(10) : HEALING_MAX;
     }
 
     /** Waits until all members and watchers have caught up, and checks the history. */

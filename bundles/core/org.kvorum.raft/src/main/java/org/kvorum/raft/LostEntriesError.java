@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-import java.io.Serial;
-
 /** The leader knows that this member has acknowledged entries which its log lacks. The member must stop. */
 public final class LostEntriesError extends AssertionError {
-    @Serial
     private static final long serialVersionUID = 1;
 
     LostEntriesError(String message) {

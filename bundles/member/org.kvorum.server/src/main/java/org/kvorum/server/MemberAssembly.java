@@ -29,7 +29,6 @@ import org.kvorum.server.cluster.LivingMembers;
 import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
-import org.kvorum.server.repair.RepairAnswers;
 import org.kvorum.server.repair.Supervised;
 import org.kvorum.server.request.ClusterRequests;
 import org.kvorum.server.request.DiagnosticRequests;
@@ -41,6 +40,7 @@ import org.kvorum.server.request.PeerRequests;
 import org.kvorum.server.request.Proposer;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.request.Reads;
+import org.kvorum.server.request.RepairAnswers;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
@@ -142,7 +142,7 @@ final class MemberAssembly {
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
-                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received(), new LivingMembers(data.memberId(), parts.memberships(), raft.peers), lifecycle::fail, runtime.failPoints()),
+                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received()::check, new LivingMembers(data.memberId(), parts.memberships(), raft.peers), lifecycle::fail, runtime.failPoints()),
                 new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
     }
 

@@ -174,7 +174,7 @@ final class HashCheck implements Duty {
         if (0 < configured.toNanos()) {
             return configured;
         }
-        var pause = took.multipliedBy((long) PAUSE_FACTOR * members);
+        var pause = Duration.ofNanos(took.toNanos() * PAUSE_FACTOR * members);
         return Collections.min(List.of(Collections.max(List.of(pause, PAUSE_MIN)), PAUSE_MAX));
     }
 

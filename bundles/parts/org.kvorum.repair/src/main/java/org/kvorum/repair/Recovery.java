@@ -176,7 +176,7 @@ final class Recovery {
                             boolean all = group.size() == majority.healthy().size();
                             comparing = false;
                             if (patience.toNanos() <= context.nanos() - begunNanos) {
-                                patience = patience.multipliedBy(2);
+                                patience = patience.plus(patience);
                             }
                             agreeing = group;
                             comparedUntilNanos = context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos();

@@ -27,7 +27,7 @@ record Streak(int repairs, Instant last) {
     }
 
     private boolean isOver(Instant now) {
-        return CALM.compareTo(Duration.between(last, now).abs()) < 0;
+        return CALM.toSeconds() < Math.abs(now.getEpochSecond() - last.getEpochSecond());
     }
 
     /** Returns the time from the last repair to the next. */
@@ -35,7 +35,7 @@ record Streak(int repairs, Instant last) {
         if (repairs < AT_ONCE) {
             return Duration.ZERO;
         }
-        var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(repairs - AT_ONCE, DOUBLINGS_MAX));
+        var pause = Duration.ofSeconds(FIRST_PAUSE.toSeconds() << Math.min(repairs - AT_ONCE, DOUBLINGS_MAX));
         return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
     }
 

@@ -15,7 +15,6 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.Message;
 import org.kvorum.server.log.ConsensusLoop;
-import org.kvorum.server.state.ReceivedDatabases;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +24,15 @@ import org.slf4j.LoggerFactory;
  * @param failure called with the reason if the member must stop
  */
 public record RaftPeerHandler(
-        ConsensusLoop consensus, Membership membership, ReceivedDatabases received, LivingMembers living, Consumer<Throwable> failure, FailPoints failPoints)
+        ConsensusLoop consensus, Membership membership, DatabaseCheck received, LivingMembers living, Consumer<Throwable> failure, FailPoints failPoints)
         implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPeerHandler.class);
+
+    /** See {@link PeerHandler#checkDatabase}. */
+    @FunctionalInterface
+    public interface DatabaseCheck {
+        void check(Path file) throws IOException;
+    }
 
     @Override
     public boolean process(Message message) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.repair;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
@@ -37,17 +36,22 @@ record DamagedFiles(Environment environment, ServerSettings options) {
     /** The folders there that the running launcher uses: the settings that were changed at run time, and its caches. */
     private static final Pattern OF_THE_LAUNCHER = Pattern.compile("config|cache-.*");
 
-    /** Keeps other processes out of the data directory. */
-    Closeable lock() throws IOException {
+    /** Changes files, and returns the folder with the damaged ones. */
+    interface Change {
+        Path run() throws IOException;
+    }
+
+    /** Makes a change while other processes are kept out of the data directory. */
+    Path locked(Change change) throws IOException {
         disk().createDirectories(options.ownDirectory());
         var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
-        return () -> {
-            try {
-                lock.close();
-            } catch (Exception e) {
-                throw new IOException("cannot unlock " + options.dataDirectory(), e);
-            }
-        };
+        try (lock) {
+            return change.run();
+        } catch (IOException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("cannot unlock " + options.dataDirectory(), e);
+        }
     }
 
     /** Moves all data, and returns the folder. The log goes first: a member must never start on it again. */

@@ -236,41 +236,43 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
             var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_PATIENCE);
             over = CompletableFuture.anyOf(awaited, request.toCompletableFuture());
         }
-        return over.thenApplyAsync(done -> awaited.isDone() ? Optional.of(install(awaited.join())) : Optional.empty(), loop);
+        return over.thenApplyAsync(done -> awaited.isDone() ? Optional.of(use(awaited.join())) : Optional.empty(), loop);
+    }
+
+    private Path use(Snapshot snapshot) {
+        received = new CompletableFuture<>();
+        try {
+            return files.locked(() -> install(snapshot));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**
      * Does what a follower does with the snapshot of a leader, but keeps the entries that follow it. After a crash, the
      * store is damaged as before, or missing, or the start fills it from the received file.
      */
-    private Path install(Snapshot snapshot) {
-        received = new CompletableFuture<>();
-        try (var unused = files.lock()) {
-            var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
-            parts.databases().check(parts.environment().disk(), file);
-            var log = openLog();
-            try (var wal = log.wal()) {
-                var state = log.hardState();
-                if (snapshot.index() < state.commit()) {
-                    throw new IOException("the received database is older than the committed log of this member");
-                }
-                var folder = files.moveStore(snapshot.index());
-                wal.saveSnapshot(snapshot);
-                long vote = state.term() < snapshot.term() ? 0 : state.vote();
-                wal.append(List.of(), new HardState(Math.max(state.term(), snapshot.term()), vote, snapshot.index()));
-                wal.sync();
-                return folder;
+    private Path install(Snapshot snapshot) throws IOException {
+        var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
+        parts.databases().check(parts.environment().disk(), file);
+        var log = openLog();
+        try (var wal = log.wal()) {
+            var state = log.hardState();
+            if (snapshot.index() < state.commit()) {
+                throw new IOException("the received database is older than the committed log of this member");
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            var folder = files.moveStore(snapshot.index());
+            wal.saveSnapshot(snapshot);
+            long vote = state.term() < snapshot.term() ? 0 : state.vote();
+            wal.append(List.of(), new HardState(Math.max(state.term(), snapshot.term()), vote, snapshot.index()));
+            wal.sync();
+            return folder;
         }
     }
 
     @Override
     public Path setAside(Damage.Part part) throws IOException {
-        try (var unused = files.lock()) {
-            return part == Damage.Part.STORE ? files.moveStore(0) : files.moveAll();
-        }
+        return files.locked(() -> part == Damage.Part.STORE ? files.moveStore(0) : files.moveAll());
     }
 
     @Override

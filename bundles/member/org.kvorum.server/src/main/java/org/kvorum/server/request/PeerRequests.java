@@ -23,7 +23,6 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.Promotion;
 import org.kvorum.server.lease.LeaderLeases;
-import org.kvorum.server.repair.RepairAnswers;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.repair;
+package org.kvorum.server.request;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +12,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.server.cluster.Peers;
-import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.SnapshotSender;
 
