@@ -47,7 +47,8 @@ final class Requests implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> ask(String endpoint, Method method, Bytes request, Function<Bytes, T> decoder) {
-        return bounded(start(() -> decoder.apply(client.askQuietly(endpoint, method, request).get())));
+        return bounded(start(
+                () -> decoder.apply(client.askQuietly(endpoint, method, request).get())));
     }
 
     CompletableFuture<Page> page(String endpoint, String path) {
