@@ -65,7 +65,8 @@ final class MemberChecks {
                         "Its data is damaged",
                         roster.majorityWorks()
                                 ? "Stop it, " + replacement(member)
-                                : "Stop it, and keep its files. Then look again: without it, the majority may be lost.");
+                                : "Stop it, and keep its files. Then look again: without it,"
+                                        + " the majority may be lost.");
             case WAITING ->
                 about(
                         member,

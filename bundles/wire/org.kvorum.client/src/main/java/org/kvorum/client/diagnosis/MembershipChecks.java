@@ -54,7 +54,8 @@ final class MembershipChecks {
                                     stranger.endpoint(),
                                     "It belongs to another cluster, " + Long.toHexString(cluster)
                                             + ", and serves other data.",
-                                    "Correct the endpoints of your clients. If it should be a member, stop it, and add it with an empty data directory.")
+                                    "Correct the endpoints of your clients. If it should be a"
+                                            + " member, stop it, and add it with an empty data directory.")
                             : new Finding(
                                     CRITICAL,
                                     Topic.MEMBERSHIP,

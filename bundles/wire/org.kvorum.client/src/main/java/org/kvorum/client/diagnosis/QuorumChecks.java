@@ -41,8 +41,8 @@ final class QuorumChecks {
     }
 
     private static Finding lost(Optional<Survivor> survivor) {
-        String first =
-                "Bring the missing members back with their data, if you can: then nothing is lost. If they are gone for good, ";
+        String first = "Bring the missing members back with their data, if you"
+                + " can: then nothing is lost. If they are gone for good, ";
         return survivor.map(best -> new Finding(
                         CRITICAL,
                         Topic.QUORUM,

@@ -38,14 +38,14 @@ final class SpaceChecks {
         var findings = new ArrayList<Finding>();
         var alarmed = roster.alarmed(Roster.NOSPACE);
         if (!alarmed.isEmpty()) {
-            findings.add(
-                    new Finding(
-                            CRITICAL,
-                            Topic.SPACE,
-                            "",
-                            "The alarm NOSPACE of " + roster.names(alarmed.stream())
-                                    + " is active: the cluster takes only reads and deletions.",
-                            "Make room, and then run 'alarm disarm'. With --auto-repair, the alarm ends by itself when there is room."));
+            findings.add(new Finding(
+                    CRITICAL,
+                    Topic.SPACE,
+                    "",
+                    "The alarm NOSPACE of " + roster.names(alarmed.stream())
+                            + " is active: the cluster takes only reads and deletions.",
+                    "Make room, and then run 'alarm disarm'. With"
+                            + " --auto-repair, the alarm ends by itself when there is room."));
         }
         for (var seen : roster.observations()) {
             var name = roster.name(seen.id());

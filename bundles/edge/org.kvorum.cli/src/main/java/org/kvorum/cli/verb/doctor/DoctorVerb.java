@@ -26,15 +26,15 @@ public final class DoctorVerb {
         return Command.of(
                 Manual.of("doctor", "", "Say what is wrong with the cluster, and what to do")
                         .details("""
-                                Asks every member, also without a majority, and changes nothing. Checks members, repairs, disks,
-                                network, clocks, certificates, versions and space.
+                                Asks every member, also without a majority, and changes nothing. Checks members,
+                                repairs, disks, network, clocks, certificates, versions and space.
 
-                                Exit codes: 0 healthy, 10 works but needs attention, 11 cannot take writes, 12 the majority is
-                                lost, 2 no endpoint has told the members.
+                                Exit codes: 0 healthy, 10 works but needs attention, 11 cannot take writes, 12 the
+                                majority is lost, 2 no endpoint has told the members.
 
-                                If the majority is lost for good, --recover names the survivor with the most data, asks for your
-                                yes, saves a snapshot, prints the steps, and checks the result. It is refused while a majority
-                                answers.
+                                If the majority is lost for good, --recover names the survivor with the most data,
+                                asks for your yes, saves a snapshot, prints the steps, and checks the result. It is
+                                refused while a majority answers.
                                 """)
                         .examples("""
                                 kvorumctl doctor

@@ -73,8 +73,10 @@ record Recovery(Call call, Examination examination) {
         say(
                 "",
                 "The recovery makes " + survivor.member().name() + " a cluster of its own, and removes " + others
-                        + " for good. The writes that it lacks are lost. Go on only if the missing members cannot come back: if"
-                        + " they are just cut off from here, they may still serve clients, and there would be two clusters.");
+                        + " for good. The writes that it lacks are lost. Go on only"
+                        + " if the missing members cannot come back: if"
+                        + " they are just cut off from here, they may still serve"
+                        + " clients, and there would be two clusters.");
         call.output().text("Type yes to go on: ").flush();
         var answer = new Lines(call.input()).last().strip();
         say("", "");
@@ -119,7 +121,8 @@ record Recovery(Call call, Examination examination) {
         say(
                 "  3. ",
                 "Start " + name
-                        + " with its usual flags and --force-new-cluster (as a variable: ETCD_FORCE_NEW_CLUSTER=true).");
+                        + " with its usual flags and --force-new-cluster (as a"
+                        + " variable: ETCD_FORCE_NEW_CLUSTER=true).");
     }
 
     private Observation awaitLeader(Survivor survivor) {
@@ -150,9 +153,9 @@ record Recovery(Call call, Examination examination) {
                             + "; stop it, and check its data directory");
         }
         if (now.members().size() > 1) {
-            throw refusal(
-                    name
-                            + " has a leader again, together with other members; do not use --force-new-cluster, and run 'doctor'");
+            throw refusal(name
+                    + " has a leader again, together with other members; do not"
+                    + " use --force-new-cluster, and run 'doctor'");
         }
         say("", "");
         say(
