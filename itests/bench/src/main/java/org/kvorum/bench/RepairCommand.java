@@ -14,8 +14,9 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "repair",
-        description = "The time that a filled cluster with --auto-repair needs for an emptied directory, a damaged store"
-                + " and a slow leader, and the puts to the other members that fail meanwhile. Not for etcd.")
+        description =
+                "The time that a filled cluster with --auto-repair needs for an emptied directory, a damaged store"
+                        + " and a slow leader, and the puts to the other members that fail meanwhile. Not for etcd.")
 final class RepairCommand extends CompareCommands.Base {
     private static final int VALUE_BYTES = 256;
     private static final int FILL_BATCH = 100;
@@ -72,7 +73,8 @@ final class RepairCommand extends CompareCommands.Base {
 
     @Override
     List<String> argumentsOfAll() {
-        return Stream.concat(super.argumentsOfAll().stream(), Stream.of("--auto-repair")).toList();
+        return Stream.concat(super.argumentsOfAll().stream(), Stream.of("--auto-repair"))
+                .toList();
     }
 
     @Override

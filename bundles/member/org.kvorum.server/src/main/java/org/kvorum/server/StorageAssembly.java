@@ -87,7 +87,11 @@ final class StorageAssembly {
                 runtime.watchdog()::damaged);
         scrubbed = List.of(
                 new Scrubber.Part("log", data.wal()::scrub),
-                new Scrubber.Part("store", harmless -> backend.durable() ? backend.scrub() : data.files().image().scrub()));
+                new Scrubber.Part(
+                        "store",
+                        harmless -> backend.durable()
+                                ? backend.scrub()
+                                : data.files().image().scrub()));
     }
 
     void startScrub() {

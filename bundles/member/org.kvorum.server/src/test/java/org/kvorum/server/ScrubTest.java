@@ -43,7 +43,9 @@ class ScrubTest {
     private Path directory;
 
     private LocalCluster cluster(String engine) {
-        return new LocalCluster(directory).with("storage-engine", engine).with("scrub-interval", String.valueOf(Duration.ofMillis(100).toNanos()));
+        return new LocalCluster(directory)
+                .with("storage-engine", engine)
+                .with("scrub-interval", String.valueOf(Duration.ofMillis(100).toNanos()));
     }
 
     @ParameterizedTest
@@ -72,7 +74,10 @@ class ScrubTest {
 
     @Test
     void findsNothingBesideCompactionsDefragmentationsAndEngineSwitches() throws Exception {
-        try (var cluster = cluster("bbolt").with("snapshot-count", "20").with(parts -> parts.with(metrics)).found("a")) {
+        try (var cluster = cluster("bbolt")
+                .with("snapshot-count", "20")
+                .with(parts -> parts.with(metrics))
+                .found("a")) {
             var member = cluster.member("a");
             for (var next : List.of("memory", "xodus", "bbolt")) {
                 double before = metric("kvorum_scrub_passes_total");
@@ -80,7 +85,8 @@ class ScrubTest {
                     for (int i = 0; i < 10; i++) {
                         put(member, "key" + i, "x".repeat(2000));
                     }
-                    get(member.propose(new CompactionRequest(member.keys().store().revision(), true), Caller.process()));
+                    get(member.propose(
+                            new CompactionRequest(member.keys().store().revision(), true), Caller.process()));
                     get(member.maintenance().defragment(Caller.process()));
                     assertThat(member.fault()).isEmpty();
                 }
@@ -110,7 +116,8 @@ class ScrubTest {
 
             LocalCluster.awaitKeys(learner, 51);
             assertThat(damaged.get()).isGreaterThan(1);
-            assertThat(learner.keys().store().hashKv(0)).isEqualTo(cluster.leader().keys().store().hashKv(0));
+            assertThat(learner.keys().store().hashKv(0))
+                    .isEqualTo(cluster.leader().keys().store().hashKv(0));
         }
     }
 
@@ -146,7 +153,8 @@ class ScrubTest {
 
     private void flip(String suffix) {
         try (var files = Files.walk(directory)) {
-            for (var file : files.filter(path -> path.toString().endsWith(suffix)).toList()) {
+            for (var file :
+                    files.filter(path -> path.toString().endsWith(suffix)).toList()) {
                 flip(file);
             }
         } catch (IOException | UncheckedIOException deleted) {

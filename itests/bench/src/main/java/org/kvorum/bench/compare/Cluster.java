@@ -91,7 +91,8 @@ public final class Cluster implements AutoCloseable {
 
     /** Sets what a member does at a fail point, for example {@code sleep(200)}. */
     void setFailPoint(int index, String name, String term) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + failPoints.get(seats.get(index)) + "/" + name))
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + failPoints.get(seats.get(index)) + "/" + name))
                 .PUT(HttpRequest.BodyPublishers.ofString(term))
                 .build();
         HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());

@@ -64,7 +64,11 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
         measurements.add(
                 "damaged store, until it serves",
                 name,
-                measure(cluster, follower(cluster), narrator, member -> restart(cluster, member, Repairs::damageStore)));
+                measure(
+                        cluster,
+                        follower(cluster),
+                        narrator,
+                        member -> restart(cluster, member, Repairs::damageStore)));
         measurements.add(
                 "slow leader, until another leads",
                 name,
@@ -90,9 +94,12 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
             Map<String, Long> failures = trickle.failures();
             narrator.note(String.format(Locale.ROOT, "repaired in %.0f ms, failed puts: %s", millis, failures));
             return Map.of(
-                    TIME, millis,
-                    FAILED, failures.values().stream().mapToDouble(Long::doubleValue).sum(),
-                    GAP, Trickle.longestGapNanos(trickle.successes(), before, Ticks.nanos()) / 1e6);
+                    TIME,
+                    millis,
+                    FAILED,
+                    failures.values().stream().mapToDouble(Long::doubleValue).sum(),
+                    GAP,
+                    Trickle.longestGapNanos(trickle.successes(), before, Ticks.nanos()) / 1e6);
         }
     }
 
@@ -111,7 +118,8 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
 
     /** Flips a bit in many pages, because some are free. */
     private static void damageStore(Path dataDirectory) throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(dataDirectory.resolve("member/snap/db").toFile(), "rw")) {
+        try (RandomAccessFile file =
+                new RandomAccessFile(dataDirectory.resolve("member/snap/db").toFile(), "rw")) {
             long pages = file.length() / PAGE_BYTES;
             for (long page = 2; page < pages; page += Math.max(1, pages / DAMAGED_PAGES)) {
                 file.seek(page * PAGE_BYTES + IN_PAGE);

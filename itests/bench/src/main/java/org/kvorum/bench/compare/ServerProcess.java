@@ -50,7 +50,12 @@ final class ServerProcess implements AutoCloseable {
      * @param complaints receives problems with stopping the member
      */
     static ServerProcess start(
-            ServerKind kind, Seat seat, List<Seat> seats, Path directory, Map<String, String> variables, Consumer<String> complaints)
+            ServerKind kind,
+            Seat seat,
+            List<Seat> seats,
+            Path directory,
+            Map<String, String> variables,
+            Consumer<String> complaints)
             throws IOException {
         Files.createDirectories(directory);
         Path log = directory.resolve("server.log");

@@ -19,8 +19,8 @@ class RepairTest {
     @Test
     void emptiedMemberBetweenTwoOfEtcdComesBackAsAVoter() throws Exception {
         var kinds = List.of(Kind.ETCD, Kind.KVORUM, Kind.ETCD);
-        try (var cluster =
-                MixedCluster.found(directory, kinds, kind -> kind == Kind.KVORUM ? List.of("--auto-repair") : List.of())) {
+        try (var cluster = MixedCluster.found(
+                directory, kinds, kind -> kind == Kind.KVORUM ? List.of("--auto-repair") : List.of())) {
             var etcd = cluster.first(Kind.ETCD);
             var member = cluster.first(Kind.KVORUM);
             cluster.lead(etcd);
@@ -38,7 +38,8 @@ class RepairTest {
                     all -> all.size() == 3 && all.stream().noneMatch(each -> each.learner() || each.id() == oldId));
             assertThat(members).extracting(Admin.Listed::id).contains(member.id());
             cluster.lead(member);
-            assertThat(Waiting.get(member.client().getKVClient().get(key)).getCount()).isOne();
+            assertThat(Waiting.get(member.client().getKVClient().get(key)).getCount())
+                    .isOne();
             cluster.checkEqual();
         }
     }

@@ -144,7 +144,8 @@ public record BackendImage(Disk disk, Path directory) {
     /** Begins a pass over the newest image. Use it on the loop that saves and deletes images. */
     public ScrubPass scrub() throws IOException {
         var images = disk.list(directory).stream().filter(BackendImage::isImage).toList();
-        return new ImageScrub(images.isEmpty() ? -1 : HexFormat.fromHexDigitsToLong(images.get(images.size() - 1), 0, 16));
+        return new ImageScrub(
+                images.isEmpty() ? -1 : HexFormat.fromHexDigitsToLong(images.get(images.size() - 1), 0, 16));
     }
 
     private final class ImageScrub implements ScrubPass {
@@ -205,7 +206,7 @@ public record BackendImage(Disk disk, Path directory) {
             if (header == null || block == null) {
                 return null;
             }
-            var body = Bytes.wrap(block.array());
+            var body = Bytes.copyOf(block);
             position += BLOCK_HEADER_BYTES + (long) length;
             crc = nextChecksum(crc, body);
             return crc == header.getInt() ? body : null;

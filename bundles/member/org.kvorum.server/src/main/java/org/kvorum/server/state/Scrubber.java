@@ -61,10 +61,15 @@ public final class Scrubber {
 
     /**
      * @param interval the time from the start of one pass to the next; zero for no passes
-     * @param damaged receives a {@link DamagedStoreException}, or an exception whose cause is a {@link DamagedLogException}
+     * @param damaged receives a {@link DamagedStoreException}, or an exception whose cause is a
+     *     {@link DamagedLogException}
      */
     public Scrubber(
-            EventLoop loop, Environment environment, Metrics metrics, Duration interval, Consumer<RuntimeException> damaged) {
+            EventLoop loop,
+            Environment environment,
+            Metrics metrics,
+            Duration interval,
+            Consumer<RuntimeException> damaged) {
         this.loop = loop;
         this.environment = environment;
         this.interval = interval;
@@ -72,7 +77,8 @@ public final class Scrubber {
         bytes = metrics.counter("kvorum_scrub_bytes_total", "The bytes that the scrub has verified.", "part");
         errors = metrics.counter(
                 "kvorum_scrub_errors_total", "The damaged or unreadable files that the scrub has met.", "part");
-        passes = metrics.counter("kvorum_scrub_passes_total", "The complete passes of the scrub.").with();
+        passes = metrics.counter("kvorum_scrub_passes_total", "The complete passes of the scrub.")
+                .with();
         lastPass = metrics.gauge(
                 "kvorum_scrub_last_pass_timestamp_seconds",
                 "The end of the last complete pass of the scrub, in seconds since 1970; 0 before the first one.");
@@ -131,7 +137,8 @@ public final class Scrubber {
         private Duration step(Part part) throws IOException {
             if (ofPart == null) {
                 ofPart = part.source()
-                        .begin(e -> warn(part, e, "a file that this member no longer needs is damaged; check the disk"));
+                        .begin(e ->
+                                warn(part, e, "a file that this member no longer needs is damaged; check the disk"));
             }
             var pass = ofPart;
             long verified = pass.isDone() ? 0 : pass.step(STEP_BYTES);

@@ -100,6 +100,8 @@ final class DiskFaults {
     }
 
     private static long findings(ClusterMember member) {
-        return member.process().log().stream().filter(line -> line.contains(ClusterMember.DAMAGE_FOUND)).count();
+        return member.process().log().stream()
+                .filter(line -> line.contains(ClusterMember.DAMAGE_FOUND))
+                .count();
     }
 }

@@ -135,8 +135,7 @@ final class Faults {
     }
 
     /**
-     * Simulates the loss of a machine: its member is removed and replaced by a new one, sometimes as a learner
-     * first.
+     * Simulates the loss of a machine: its member is removed and replaced by a new one, sometimes as a learner first.
      */
     void replace() throws InterruptedException, ExecutionException, TimeoutException {
         boolean learner = random.nextBoolean();

@@ -123,7 +123,14 @@ class AutoRepairTest {
         var ids = cluster.ids();
         var real = cluster.anyBut(cluster.awaitLeader()).unit();
         var unit = new Unit(
-                real.name(), directory, cluster.freshHost(), real.peerUrl(), real.token(), real.initialCluster(), false, real.more());
+                real.name(),
+                directory,
+                cluster.freshHost(),
+                real.peerUrl(),
+                real.token(),
+                real.initialCluster(),
+                false,
+                real.more());
 
         try (var impostor = new ClusterMember(unit)) {
             impostor.spawn();

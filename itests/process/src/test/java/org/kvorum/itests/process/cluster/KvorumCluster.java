@@ -224,7 +224,9 @@ public final class KvorumCluster implements AutoCloseable {
      */
     public void awaitReplaced(ClusterMember member, long oldId) {
         await(member.name() + " to vote under a new id", () -> {
-            long id = get(member.client().getKVClient().get(bytes("health"))).getHeader().getMemberId();
+            long id = get(member.client().getKVClient().get(bytes("health")))
+                    .getHeader()
+                    .getMemberId();
             return Optional.of(id).filter(now -> now != oldId);
         });
         introduce();
