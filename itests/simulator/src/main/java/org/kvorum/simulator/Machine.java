@@ -209,12 +209,16 @@ final class Machine {
         var settings = settings();
         var founders = new DiscoveredCluster(
                 settings.get(Setting.INITIAL_CLUSTER), settings.get(Setting.INITIAL_CLUSTER_TOKEN));
-        started = MemberStart.begin(
-                parts(),
-                settings,
-                request -> CompletableFuture.completedFuture(founders),
-                () -> RepairRules.checked(run, network, this, run.sabotage.on(new AutoRepairFactory())),
-                this::failed);
+        try {
+            started = MemberStart.begin(
+                    parts(),
+                    settings,
+                    request -> CompletableFuture.completedFuture(founders),
+                    () -> RepairRules.checked(run, network, this, run.sabotage.on(new AutoRepairFactory())),
+                    this::failed);
+        } catch (PowerFailure e) {
+            return refused(e, before);
+        }
         refusal = null;
         follow(started);
         findMember();

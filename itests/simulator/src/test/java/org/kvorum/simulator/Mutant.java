@@ -751,7 +751,7 @@ enum Mutant implements Sabotage {
         @Override
         public RepairFactory on(RepairFactory repairs) {
             return recoveries(
-                    repairs, (idle, repair) -> idle.founders().thenApply(any -> new Recovered.Found(1)).toCompletableFuture());
+                    repairs, (idle, repair) -> idle.damage().isPresent() ? repair.recover(idle) : idle.founders().thenApply(any -> new Recovered.Found(1)).toCompletableFuture());
         }
     },
 
