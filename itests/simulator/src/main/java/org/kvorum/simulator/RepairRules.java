@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.api.repair.IdleMember;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
@@ -39,13 +40,18 @@ final class RepairRules {
     private static IdleMember checked(Run run, SimNetwork network, String name, IdleMember idle) {
         // The others must have run at some time during the wait: the member cannot know more than that.
         var seen = new HashSet<String>();
-        int needed = (run.scenario.get(Scenario.MEMBERS) - 1) / 2 + 1;
+        var voters = new AtomicLong(run.scenario.get(Scenario.MEMBERS));
         return wrap(IdleMember.class, idle, (method, arguments, call) -> {
-            network.everybody().forEach(other -> seen.add(other.machine()));
+            for (var other : network.everybody()) {
+                seen.add(other.machine());
+                long listed = other.service().members().stream().filter(each -> !each.learner()).count();
+                // A member that is catching up has only the beginning of the list.
+                voters.accumulateAndGet(Math.max(listed, run.scenario.get(Scenario.MEMBERS) / 2 + 1), Math::min);
+            }
             if (CHANGES.contains(method)) {
                 run.trace.add(() -> name + " repairs itself: " + method + Arrays.toString(arguments));
                 run.trace.count("repair: " + method);
-                if (seen.size() < needed) {
+                if (seen.size() <= voters.get() / 2) {
                     run.violation("repair", name + " does " + method + " although only " + seen + " run");
                 }
             }

@@ -137,8 +137,9 @@ final class Recovery {
 
     private CompletionStage<?> take(Step step) {
         if (step instanceof Step.Wait wait) {
-            turn = turn == Facts.Turn.HELD ? turn : Facts.Turn.NONE;
-            tell(turn == Facts.Turn.HELD ? State.REPAIRING : wait.state(), wait.reason());
+            // A member that waits gives up its turn: it may wait for one that waits for the turn.
+            turn = Facts.Turn.NONE;
+            tell(wait.state(), wait.reason());
             remind(wait);
         } else if (step instanceof Step.Refuse refuse) {
             recovered.completeExceptionally(new StartException(refuse.reason()));
@@ -155,6 +156,7 @@ final class Recovery {
         } else if (step instanceof Step.Start start) {
             recovered.complete(start.how());
         } else {
+            turn = Facts.Turn.HELD;
             return attempt(step);
         }
         return CompletableFuture.completedFuture(null);

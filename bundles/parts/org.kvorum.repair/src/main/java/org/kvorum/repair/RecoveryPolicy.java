@@ -110,11 +110,7 @@ final class RecoveryPolicy {
     private Step join() {
         var vacancy = Stream.concat(
                         Stream.ofNullable(facts.progress().left()),
-                        facts.peers().stream()
-                                .filter(Peer::current)
-                                .flatMap(peer -> Stream.ofNullable(peer.report()))
-                                .flatMap(report -> report.vacancies().stream())
-                                .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls())))
+                        vacancies().filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls())))
                 .findFirst();
         if (vacancy.isEmpty() && !self.wanted()) {
             return withoutMajority()
@@ -193,11 +189,31 @@ final class RecoveryPolicy {
         }
         return turn == Facts.Turn.CLAIMED && Collections.min(self.urls()).compareTo(rivals.get(0)) < 0
                 ? Optional.of(new Step.Claim())
-                : waiting("one member is repaired at a time; waiting for " + rivals.get(0));
+                : waitingFor(rivals.get(0));
+    }
+
+    private Optional<Step> waitingFor(String url) {
+        return waiting("one member is repaired at a time; waiting for " + url);
+    }
+
+    private Stream<MemberInfo> vacancies() {
+        return facts.peers().stream()
+                .filter(Peer::current)
+                .flatMap(peer -> Stream.ofNullable(peer.report()))
+                .flatMap(report -> report.vacancies().stream());
     }
 
     private Optional<Step> withoutPlace() {
         var learners = members.stream().filter(member -> member.learner() && !member.equals(own)).toList();
+        // A member in the middle of its replacement goes first, also if it has lost its turn by a restart.
+        var midway = Stream.concat(
+                        own != null && !own.learner() ? vacancies() : Stream.empty(),
+                        learners.stream().filter(member -> RepairId.isToVote(member, clusterId)).filter(member -> own == null || !own.learner()))
+                .filter(member -> facts.peerAt(member.peerUrls()).isPresent())
+                .findFirst();
+        if (midway.isPresent()) {
+            return waitingFor(midway.get().peerUrls().get(0));
+        }
         return learners.size() < self.learnersMax()
                 ? Optional.empty()
                 : waiting("this member must join as a learner, but --max-learners is " + self.learnersMax()

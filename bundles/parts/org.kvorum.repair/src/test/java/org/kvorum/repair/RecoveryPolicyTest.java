@@ -92,6 +92,14 @@ final class RecoveryPolicyTest {
     }
 
     @Test
+    void memberThatHasLeftAlreadyGoesFirst() {
+        vacancies.add(voter(4));
+        assertThat(decide()).as("it does not run").isInstanceOf(Step.Leave.class);
+        peers.put(4, () -> idle(4, State.EMPTY));
+        assertWaits("one member is repaired at a time; waiting for http://m4");
+    }
+
+    @Test
     void fourthRepairInARowIsHeldBack() {
         members.set(2, new MemberInfo(new RepairId(true, 3, NOW).toId(CLUSTER), "m3", urls(3), urls(3), false));
         turn = Facts.Turn.NONE;
