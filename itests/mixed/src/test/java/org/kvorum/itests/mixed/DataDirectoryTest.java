@@ -16,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Data directories that the tools of etcd have made, or that an older etcd takes over. */
 @WithEtcd
 class DataDirectoryTest {
+    private static final String UNSEALED = "has written the database last";
+
     @TempDir
     Path directory;
 
@@ -42,6 +44,7 @@ class DataDirectoryTest {
     void restoredMemberServesItsDatabaseAndIsRefusedWithoutIt() throws Exception {
         try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM))) {
             var member = cluster.first(Kind.KVORUM);
+            assertThat(member.logged(UNSEALED)).isZero();
             etcdctl(member, "put", "before", "the backup");
             var backup = directory.resolve("backup.db").toString();
             etcdctl(member, "snapshot", "save", backup);
@@ -66,6 +69,7 @@ class DataDirectoryTest {
 
             member.restart();
             assertThat(etcdctl(member, "get", "before")).contains("the backup");
+            assertThat(member.logged(UNSEALED)).isOne();
             member.terminate();
             Files.delete(data.resolve("member/snap/db"));
             member.spawn();
