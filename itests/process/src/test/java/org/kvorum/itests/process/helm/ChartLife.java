@@ -50,10 +50,12 @@ final class ChartLife {
         var release = new Release(plane, "kvorum", "monitoring.dashboard=true", List.of());
         plane.growTo(2);
         release.apply("storage.whenDeleted=Delete");
-        await("two founders wait for the third, which has no node", () -> assertThat(List.of("kvorum-0", "kvorum-1", "kvorum-2"))
+        await("two founders wait for the third, which has no node", () -> assertThat(
+                        List.of("kvorum-0", "kvorum-1", "kvorum-2"))
                 .filteredOn(name -> kubelet.log(name).contains("they have no data; waiting for kvorum-"))
                 .hasSize(2));
-        await("they are alive", () -> assertThat(kubelet.passing("livenessProbe")).hasSize(2));
+        await("they are alive", () -> assertThat(kubelet.passing("livenessProbe"))
+                .hasSize(2));
         assertThat(kubelet.passing("readinessProbe")).isEmpty();
         plane.growTo(5);
         awaitHealthy("three founders", release, 3);
