@@ -55,7 +55,7 @@ public final class Scrubber {
     /** Begins passes over a part. */
     @FunctionalInterface
     public interface Source {
-        /** @param harmless receives damage in files that the member does not need */
+        /** Begins a pass; {@code harmless} receives damage in files that the member does not need. */
         ScrubPass begin(Consumer<DamagedLogException> harmless) throws IOException;
     }
 
