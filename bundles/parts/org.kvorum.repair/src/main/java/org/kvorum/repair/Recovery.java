@@ -83,7 +83,7 @@ final class Recovery {
     /** Begins the rounds. Any thread. */
     CompletableFuture<Recovered> start() {
         if (damage != null) {
-            LOG.atError().addKeyValue("error", cause).log("the data of this member is damaged; it serves no clients until it is repaired");
+            LOG.atError().addKeyValue("error", cause).log("this member cannot use its data; it serves no clients until it is repaired");
         }
         member.loop().execute(this::round);
         return recovered;
