@@ -60,7 +60,8 @@ final class JournalEngineTest extends StorageEngineContract {
             damaged[at] ^= 1;
             Files.write(file(), damaged);
             assertThatThrownBy(this::open)
-                    .isInstanceOf(DamagedStoreException.class).hasMessageContaining(file().toString());
+                    .isInstanceOf(DamagedStoreException.class)
+                    .hasMessageContaining(file().toString());
         }
     }
 

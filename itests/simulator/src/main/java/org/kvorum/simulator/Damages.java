@@ -100,7 +100,11 @@ final class Damages {
                 && misplaced.isEmpty()
                 && machine.member().isPresent()
                 && !machine.mayFail()
-                && (!unaided || open.keySet().containsAll(world.machines().stream().filter(each -> !isWhole(each)).toList()));
+                && (!unaided
+                        || open.keySet()
+                                .containsAll(world.machines().stream()
+                                        .filter(each -> !isWhole(each))
+                                        .toList()));
     }
 
     /** Returns whether a member votes, and all members that run know it. One that is down may still be a learner. */
@@ -108,7 +112,10 @@ final class Damages {
         var id = machine.lastId();
         return world.machines().stream()
                 .filter(each -> each == machine || !open.containsKey(each))
-                .allMatch(each -> each.lastMembers().stream().anyMatch(listed -> listed.id() == id && !listed.learner() && !listed.name().isEmpty()));
+                .allMatch(each -> each.lastMembers().stream()
+                        .anyMatch(listed -> listed.id() == id
+                                && !listed.learner()
+                                && !listed.name().isEmpty()));
     }
 
     /** Ends the process, and deletes all its files. */
@@ -157,7 +164,8 @@ final class Damages {
         }
         misplaced.forEach((machine, files) -> {
             if (machine.process().isPresent()) {
-                world.violation("repair", machine.name() + " runs on an empty disk, although the cluster has a history");
+                world.violation(
+                        "repair", machine.name() + " runs on an empty disk, although the cluster has a history");
             }
             world.crash(machine);
             machine.setFiles(files);
@@ -176,7 +184,9 @@ final class Damages {
 
     /** Ends a case when the member has repaired itself. */
     private void lookForRepair(Case now) {
-        var member = now.machine.member().filter(each -> each.joined().isDone() && each.fault().isEmpty());
+        var member = now.machine
+                .member()
+                .filter(each -> each.joined().isDone() && each.fault().isEmpty());
         if (member.isPresent() && isWhole(now.machine) && !markOf(now.machine).equals(now.before)) {
             boolean sameId = now.before.startsWith(now.machine.lastId() + " ");
             world.trace().add(() -> now.machine.name() + " is repaired");

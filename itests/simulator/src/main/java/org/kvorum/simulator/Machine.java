@@ -278,7 +278,9 @@ final class Machine {
                     .map(path -> name + " has changed " + path + " in a start that it refused: " + reason.getMessage());
         }
         // A joining member may start too early, or find a different member list.
-        return !hasServed && !founder ? Optional.empty() : Optional.of(name + " does not start: " + reason.getMessage());
+        return !hasServed && !founder
+                ? Optional.empty()
+                : Optional.of(name + " does not start: " + reason.getMessage());
     }
 
     private Optional<Path> changeOf(Map<Path, Bytes> before) {
@@ -295,7 +297,9 @@ final class Machine {
         }
     }
 
-    /** Cleans up after a member that has ended, or restarts it for its repair; returns the cause if it was unexpected. */
+    /**
+     * Cleans up after a member that has ended, or restarts it for its repair; returns the cause if it was unexpected.
+     */
     Optional<String> bury() {
         if (environment.disk().isPowerOff()) {
             crash();

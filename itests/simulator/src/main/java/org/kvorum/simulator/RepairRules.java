@@ -14,7 +14,8 @@ import org.kvorum.api.repair.RepairFactory;
 
 /** Checks what the repair of a member does, against what really is the case. */
 final class RepairRules {
-    private static final Set<String> CHANGES = Set.of("setAside", "fetchStore", "proposeVacancy", "proposeLearner", "proposeStart");
+    private static final Set<String> CHANGES =
+            Set.of("setAside", "fetchStore", "proposeVacancy", "proposeLearner", "proposeStart");
 
     private RepairRules() {}
 
@@ -44,7 +45,9 @@ final class RepairRules {
         return wrap(IdleMember.class, idle, (method, arguments, call) -> {
             for (var other : network.everybody()) {
                 seen.add(other.machine());
-                long listed = other.service().members().stream().filter(each -> !each.learner()).count();
+                long listed = other.service().members().stream()
+                        .filter(each -> !each.learner())
+                        .count();
                 // A member that is catching up has only the beginning of the list.
                 voters.accumulateAndGet(Math.max(listed, run.scenario.get(Scenario.MEMBERS) / 2 + 1), Math::min);
             }

@@ -140,7 +140,8 @@ final class Reshaping {
      * ends before the others have learned that the removal is committed. Only {@code --force-new-cluster} helps then.
      */
     boolean isStranded() {
-        return !world.scenario().get(Scenario.AUTO_REPAIR) && world.leader().isEmpty()
+        return !world.scenario().get(Scenario.AUTO_REPAIR)
+                && world.leader().isEmpty()
                 && world.machines().stream()
                         .flatMap(machine -> machine.process().stream())
                         .filter(Reshaping::knowsItself)

@@ -179,7 +179,8 @@ public final class Scenario {
         var usual = of(seed);
         var faults = new ArrayList<>(usual.get(FAULTS));
         faults.removeAll(List.of(Fault.MEMBERSHIP, Fault.RESIZE, Fault.BURST));
-        var damages = List.of(Fault.WRONG_BYTES, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE, Fault.EMPTY_DISK);
+        var damages =
+                List.of(Fault.WRONG_BYTES, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE, Fault.EMPTY_DISK);
         for (int i = faults.size() / 2; 0 <= i; i--) {
             faults.add(dice.oneOf(damages));
         }

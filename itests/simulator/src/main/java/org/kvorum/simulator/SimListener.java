@@ -58,7 +58,9 @@ final class SimListener implements PeerListener {
     private void beCalled(Idle now) {
         now.loop.schedule(network.dice().millis(100, 900), () -> {
             for (var other : network.everybody()) {
-                other.call(urls).ifPresent(call -> network.carry(other.machine(), machine, () -> now.loop.execute(() -> now.handler.called(call))));
+                other.call(urls)
+                        .ifPresent(call -> network.carry(
+                                other.machine(), machine, () -> now.loop.execute(() -> now.handler.called(call))));
             }
             beCalled(now);
         });
@@ -76,7 +78,12 @@ final class SimListener implements PeerListener {
             return false;
         }
         try {
-            SimTransport.save(environment.disk(), options.snapDirectory(), message.snapshot().index(), content, null);
+            SimTransport.save(
+                    environment.disk(),
+                    options.snapDirectory(),
+                    message.snapshot().index(),
+                    content,
+                    null);
         } catch (IOException e) {
             return false;
         }

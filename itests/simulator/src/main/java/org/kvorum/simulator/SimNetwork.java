@@ -67,7 +67,9 @@ final class SimNetwork {
     }
 
     Optional<SimListener.Idle> idleOn(String machine) {
-        return idle.values().stream().filter(member -> member.machine().equals(machine)).findFirst();
+        return idle.values().stream()
+                .filter(member -> member.machine().equals(machine))
+                .findFirst();
     }
 
     void leave(SimTransport transport) {

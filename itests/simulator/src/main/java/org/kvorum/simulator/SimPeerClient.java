@@ -32,8 +32,8 @@ final class SimPeerClient implements PeerClient {
     /**
      * Creates a client.
      *
-     * @param owner its loop delivers the responses after their delay. Without it, that of the idle member does; if there
-     *     is none, they come at once, or never
+     * @param owner its loop delivers the responses after their delay. Without it, that of the idle member does; if
+     *     there is none, they come at once, or never
      */
     SimPeerClient(SimNetwork network, String machine, @Nullable SimTransport owner) {
         this.network = network;
@@ -79,17 +79,23 @@ final class SimPeerClient implements PeerClient {
         var answer = new CompletableFuture<T>();
         var timer = here.schedule(
                 timeout, () -> answer.completeExceptionally(new PeerUnavailableException("no answer from " + target)));
-        BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(target, machine, () -> here.execute(() -> {
-            timer.cancel();
-            if (failure == null) {
-                answer.complete(value);
-            } else {
-                answer.completeExceptionally(new PeerUnavailableException("internal error: " + failure));
-            }
-        }));
-        network.carry(machine, target, () -> there.execute(() -> {
-            var unused = question.get().whenComplete(reply);
-        }));
+        BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(
+                target,
+                machine,
+                () -> here.execute(() -> {
+                    timer.cancel();
+                    if (failure == null) {
+                        answer.complete(value);
+                    } else {
+                        answer.completeExceptionally(new PeerUnavailableException("internal error: " + failure));
+                    }
+                }));
+        network.carry(
+                machine,
+                target,
+                () -> there.execute(() -> {
+                    var unused = question.get().whenComplete(reply);
+                }));
         return answer;
     }
 
@@ -147,7 +153,12 @@ final class SimPeerClient implements PeerClient {
     @Override
     public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
         var report = network.idleAt(urls)
-                .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> idle.handler().report().thenApply(Optional::of), loop().orElseThrow()))
+                .map(idle -> exchange(
+                        idle.machine(),
+                        idle.loop(),
+                        timeout,
+                        () -> idle.handler().report().thenApply(Optional::of),
+                        loop().orElseThrow()))
                 .orElseGet(() -> ask(urls, timeout, target -> target.service().repairReport()));
         return report.whenComplete((answer, failure) -> {
             if (owner != null) {

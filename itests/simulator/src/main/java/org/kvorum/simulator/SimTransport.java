@@ -265,8 +265,9 @@ final class SimTransport implements Transport {
         var outcome = new SnapshotOutcome(to);
         if (target == null) {
             network.idleAt(peers.getOrDefault(to, List.of()))
-                    .ifPresent(idle -> network.carry(machine, idle.machine(), () -> idle.loop()
-                            .execute(() -> idle.listener().take((Message.InstallSnapshot) RaftCodec.decodeMessage(encoded), content))));
+                    .ifPresent(idle -> network.carry(
+                            machine, idle.machine(), () -> idle.loop().execute(() -> idle.listener()
+                                    .take((Message.InstallSnapshot) RaftCodec.decodeMessage(encoded), content))));
             outcome.is(false);
             return;
         }
@@ -274,7 +275,10 @@ final class SimTransport implements Transport {
                 .add(() -> machine + " > " + target.machine() + " " + Describe.message(message) + " of "
                         + content.length() + " bytes");
         loop.schedule(SNAPSHOT_TIMEOUT, () -> outcome.is(false));
-        network.carry(machine, target.machine(), () -> target.loop.execute(() -> target.takeSnapshot(this, encoded, content, outcome)));
+        network.carry(
+                machine,
+                target.machine(),
+                () -> target.loop.execute(() -> target.takeSnapshot(this, encoded, content, outcome)));
     }
 
     private static Bytes read(DatabaseSource database) throws IOException {
@@ -303,7 +307,8 @@ final class SimTransport implements Transport {
         network.carry(machine, sender.machine, () -> sender.loop.execute(() -> outcome.is(arrived)));
     }
 
-    static void save(Disk disk, Path directory, long index, Bytes content, @Nullable PeerHandler handler) throws IOException {
+    static void save(Disk disk, Path directory, long index, Bytes content, @Nullable PeerHandler handler)
+            throws IOException {
         disk.createDirectories(directory);
         Path making = directory.resolve("tmp" + index);
         disk.delete(making);

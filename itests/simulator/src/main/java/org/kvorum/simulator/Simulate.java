@@ -142,8 +142,8 @@ public final class Simulate implements Callable<Integer> {
                         HistoryPage.near(report.history(), violation.operations(), 5), violation.operations()));
             }
         }
-        out.println(
-                "replay: itests/simulator/simulate" + (repair ? " --repair" : "") + " --seed " + report.scenario().seed());
+        out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + " --seed "
+                + report.scenario().seed());
         out.flush();
     }
 }

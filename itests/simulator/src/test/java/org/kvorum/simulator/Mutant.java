@@ -751,7 +751,12 @@ enum Mutant implements Sabotage {
         @Override
         public RepairFactory on(RepairFactory repairs) {
             return recoveries(
-                    repairs, (idle, repair) -> idle.damage().isPresent() ? repair.recover(idle) : idle.founders().thenApply(any -> new Recovered.Found(1)).toCompletableFuture());
+                    repairs,
+                    (idle, repair) -> idle.damage().isPresent()
+                            ? repair.recover(idle)
+                            : idle.founders()
+                                    .thenApply(any -> new Recovered.Found(1))
+                                    .toCompletableFuture());
         }
     },
 
@@ -760,7 +765,10 @@ enum Mutant implements Sabotage {
         @Override
         public RepairFactory on(RepairFactory repairs) {
             var empty = Optional.of(RepairReport.idle(RepairReport.State.FOUNDING, "", true));
-            return answers(repairs, (method, answer) -> method.equals("repairReport") ? answer.exceptionally(silence -> empty) : answer);
+            return answers(
+                    repairs,
+                    (method, answer) ->
+                            method.equals("repairReport") ? answer.exceptionally(silence -> empty) : answer);
         }
     },
 
@@ -768,11 +776,14 @@ enum Mutant implements Sabotage {
     REPAIR_WITHOUT_A_MAJORITY(repairs(Fault.MISPLACED_DISKS).and(Scenario.PRE_VOTE, true)) {
         @Override
         public RepairFactory on(RepairFactory repairs) {
-            return (settings, environment, memberships, metrics) -> answers(repairs, (method, answer) -> switch (method) {
-                        case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
-                        case "members" -> answer.thenApply(list -> withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
-                        default -> answer;
-                    })
+            return (settings, environment, memberships, metrics) -> answers(
+                            repairs, (method, answer) -> switch (method) {
+                                case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
+                                case "members" ->
+                                    answer.thenApply(list ->
+                                            withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
+                                default -> answer;
+                            })
                     .open(settings.with(Setting.MAX_LEARNERS, 3L), environment, memberships, metrics);
         }
 
@@ -781,13 +792,21 @@ enum Mutant implements Sabotage {
             return new PeerClient.MemberList(
                     list.clusterId(),
                     list.members().stream()
-                            .map(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(), each.clientUrls(), !each.name().equals(voter)))
+                            .map(each -> new MemberInfo(
+                                    each.id(),
+                                    each.name(),
+                                    each.peerUrls(),
+                                    each.clientUrls(),
+                                    !each.name().equals(voter)))
                             .toList());
         }
     },
 
     /** Nobody notices a flipped bit in the values that go into a snapshot for a repair. */
-    SNAPSHOT_FROM_A_DAMAGED_SOURCE(repairs(Fault.EMPTY_DISK).and(Scenario.SNAPSHOT_COUNT, 15).and(Scenario.CATCH_UP_ENTRIES, 1).and(ASKS, Mixture.PUTS)) {
+    SNAPSHOT_FROM_A_DAMAGED_SOURCE(repairs(Fault.EMPTY_DISK)
+            .and(Scenario.SNAPSHOT_COUNT, 15)
+            .and(Scenario.CATCH_UP_ENTRIES, 1)
+            .and(ASKS, Mixture.PUTS)) {
         @Override
         public Parts on(Parts parts, String machine) {
             return parts.with(wrap(
@@ -983,9 +1002,12 @@ enum Mutant implements Sabotage {
     private static RepairFactory recoveries(RepairFactory repairs, BiFunction<IdleMember, Repair, Object> instead) {
         return (settings, environment, memberships, metrics) -> {
             var repair = repairs.open(settings, environment, memberships, metrics);
-            return wrap(Repair.class, repair, (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof IdleMember idle
-                    ? instead.apply(idle, repair)
-                    : call.with(arguments));
+            return wrap(
+                    Repair.class,
+                    repair,
+                    (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof IdleMember idle
+                            ? instead.apply(idle, repair)
+                            : call.with(arguments));
         };
     }
 
@@ -993,10 +1015,16 @@ enum Mutant implements Sabotage {
     private static RepairFactory answers(
             RepairFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
         return recoveries(repairs, (idle, repair) -> {
-            var peers = wrap(PeerClient.class, idle.peers(), (method, arguments, call) -> call.with(arguments) instanceof CompletionStage<?> answer
-                    ? change.apply(method, answer.thenApply(Object.class::cast))
-                    : null);
-            return repair.recover(wrap(IdleMember.class, idle, (method, arguments, call) -> method.equals("peers") ? peers : call.with(arguments)));
+            var peers = wrap(
+                    PeerClient.class,
+                    idle.peers(),
+                    (method, arguments, call) -> call.with(arguments) instanceof CompletionStage<?> answer
+                            ? change.apply(method, answer.thenApply(Object.class::cast))
+                            : null);
+            return repair.recover(wrap(
+                    IdleMember.class,
+                    idle,
+                    (method, arguments, call) -> method.equals("peers") ? peers : call.with(arguments)));
         });
     }
 

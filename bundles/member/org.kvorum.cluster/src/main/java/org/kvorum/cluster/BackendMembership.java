@@ -392,7 +392,9 @@ final class BackendMembership implements Membership {
         for (var vacancy : vacancies) {
             if (!replaying && !Collections.disjoint(vacancy.peerUrls(), member.peerUrls())) {
                 put(Bucket.MEMBERS_REMOVED, key(vacancy.id()), REMOVED);
-                vacancies = vacancies.stream().filter(other -> !other.equals(vacancy)).toList();
+                vacancies = vacancies.stream()
+                        .filter(other -> !other.equals(vacancy))
+                        .toList();
             }
         }
         summarize();

@@ -59,7 +59,8 @@ public final class BackendMembershipFactory implements MembershipFactory {
     @Override
     public ConfChange addition(long requestId, List<String> peerUrls, boolean learner, long unixSeconds) {
         long id = MemberIds.member(peerUrls, "", OptionalLong.of(unixSeconds));
-        return addition(requestId, new MemberInfo(id, "", peerUrls.stream().sorted().toList(), List.of(), learner));
+        return addition(
+                requestId, new MemberInfo(id, "", peerUrls.stream().sorted().toList(), List.of(), learner));
     }
 
     @Override

@@ -97,7 +97,12 @@ final class MemberAssembly {
      *
      * @param resources the environment of the parts; the caller closes its resources if this or the start fails
      */
-    MemberAssembly(Parts parts, TrackingEnvironment resources, ServerSettings options, Lifecycle lifecycle, @Nullable Repairing repairing) {
+    MemberAssembly(
+            Parts parts,
+            TrackingEnvironment resources,
+            ServerSettings options,
+            Lifecycle lifecycle,
+            @Nullable Repairing repairing) {
         repair = repairing == null ? null : repairing.repair();
         tenant = resources.track(resources.memory().join());
         var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
@@ -142,8 +147,15 @@ final class MemberAssembly {
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
-                new RaftPeerHandler(raft.consensus, data.membership(), data.files().received()::check, new LivingMembers(data.memberId(), parts.memberships(), raft.peers), lifecycle::fail, runtime.failPoints()),
-                new PeerRequests(runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
+                new RaftPeerHandler(
+                        raft.consensus,
+                        data.membership(),
+                        data.files().received()::check,
+                        new LivingMembers(data.memberId(), parts.memberships(), raft.peers),
+                        lifecycle::fail,
+                        runtime.failPoints()),
+                new PeerRequests(
+                        runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
     }
 
     private LeaseExpiry newLeaseExpiry() {
@@ -213,7 +225,15 @@ final class MemberAssembly {
                         cluster.versions),
                 new UserRequests(dispatcher, machine.auth(), logins),
                 new DiagnosticRequests(
-                        dispatcher, runtime, reporter, data.membership(), raft.peers, raft.consensus, state.policy, state.space, repair));
+                        dispatcher,
+                        runtime,
+                        reporter,
+                        data.membership(),
+                        raft.peers,
+                        raft.consensus,
+                        state.policy,
+                        state.space,
+                        repair));
     }
 
     private Applier newApplier(Writes writes) {
@@ -267,7 +287,8 @@ final class MemberAssembly {
         if (repair != null) {
             var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
             repairLoop = loop;
-            repair.supervise(new Supervised(member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
+            repair.supervise(new Supervised(
+                    member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
         }
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();

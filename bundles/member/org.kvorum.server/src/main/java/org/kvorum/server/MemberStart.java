@@ -59,7 +59,11 @@ public final class MemberStart implements StartedMember {
     private boolean ended;
 
     private MemberStart(
-            Parts parts, MemberSettings config, Discovery discovery, @Nullable Repair repair, Consumer<Throwable> failure) {
+            Parts parts,
+            MemberSettings config,
+            Discovery discovery,
+            @Nullable Repair repair,
+            Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
         this.discovery = discovery;

@@ -36,7 +36,11 @@ public final class PlainMembers implements MemberFactory {
                         Discovery::mode)
                 .discover(request);
         return MemberStart.begin(
-                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))), settings, discovery, () -> source.part(RepairFactory.class), failure);
+                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))),
+                settings,
+                discovery,
+                () -> source.part(RepairFactory.class),
+                failure);
     }
 
     /** Returns the part that a setting selects by its name. */

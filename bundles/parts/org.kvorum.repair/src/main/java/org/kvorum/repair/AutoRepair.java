@@ -66,7 +66,8 @@ final class AutoRepair implements Repair {
     @Override
     public RepairStatus status() {
         var now = supervisor;
-        return new RepairStatus(true, now == null ? Map.of() : now.reports(), context.journal().history());
+        return new RepairStatus(
+                true, now == null ? Map.of() : now.reports(), context.journal().history());
     }
 
     @Override

@@ -16,7 +16,8 @@ public final class AutoRepairFactory implements RepairFactory {
     public AutoRepairFactory() {}
 
     @Override
-    public Repair open(MemberSettings settings, Environment environment, MembershipFactory memberships, Metrics metrics) {
+    public Repair open(
+            MemberSettings settings, Environment environment, MembershipFactory memberships, Metrics metrics) {
         var journal = new Journal(settings, environment, metrics);
         return new AutoRepair(new Context(settings, environment, metrics, journal), memberships);
     }

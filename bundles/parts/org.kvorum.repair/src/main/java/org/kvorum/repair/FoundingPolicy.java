@@ -54,7 +54,8 @@ final class FoundingPolicy {
         }
         var silent = new ArrayList<String>();
         for (var founder : founders.members()) {
-            if (!founder.name().equals(facts.self().name()) && facts.peerAt(founder.peerUrls()).isEmpty()) {
+            if (!founder.name().equals(facts.self().name())
+                    && facts.peerAt(founder.peerUrls()).isEmpty()) {
                 silent.add(founder.name() + " (" + String.join(",", founder.peerUrls()) + ")");
             }
         }

@@ -139,9 +139,12 @@ final class HashCheck implements Duty {
                         .mapToLong(RepairReport::revision)
                         .min()
                         .orElse(0);
-        var unused = Hashes.ask(asked, revision, (each, at) -> each.id() == now.ownId()
-                        ? member.offload(() -> member.keys().store().hashKv(at))
-                        : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, PATIENCE))
+        var unused = Hashes.ask(
+                        asked,
+                        revision,
+                        (each, at) -> each.id() == now.ownId()
+                                ? member.offload(() -> member.keys().store().hashKv(at))
+                                : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, PATIENCE))
                 .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, now)));
     }
 
@@ -157,14 +160,17 @@ final class HashCheck implements Duty {
         if (!certain || verdict == Verdict.UNKNOWN) {
             return;
         }
-        var at = "at revision " + Objects.requireNonNull(hashes.byMember().get(then.ownId())).hashRevision();
+        var at = "at revision "
+                + Objects.requireNonNull(hashes.byMember().get(then.ownId())).hashRevision();
         switch (verdict) {
             case THIS_DIFFERS -> supervised.differs(at + ", the keys of this member differ from those of the majority");
             case SPLIT -> raise(0, at + ", no majority of the members has the same keys");
-            case OTHERS_DIFFER -> then.voters().stream()
-                    .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
-                    .filter(voter -> !hashes.equalTo(then.ownId()).contains(voter.id()) && !then.reports().containsKey(voter.id()))
-                    .forEach(voter -> cannotRepairItself(voter, at));
+            case OTHERS_DIFFER ->
+                then.voters().stream()
+                        .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
+                        .filter(voter -> !hashes.equalTo(then.ownId()).contains(voter.id())
+                                && !then.reports().containsKey(voter.id()))
+                        .forEach(voter -> cannotRepairItself(voter, at));
             default -> disarm(hashes.comparableWith(then.ownId()), then);
         }
     }
@@ -185,7 +191,9 @@ final class HashCheck implements Duty {
                 || context.settings().enabled(FeatureGate.COMPACT_HASH_CHECK)) {
             raise(other.id(), finding);
         } else {
-            LOG.atError().addKeyValue("error", finding).log("a member without --auto-repair has other data; replace it");
+            LOG.atError()
+                    .addKeyValue("error", finding)
+                    .log("a member without --auto-repair has other data; replace it");
         }
     }
 
@@ -201,7 +209,10 @@ final class HashCheck implements Duty {
         for (var alarm : member.maintenance().alarms(CORRUPT)) {
             long id = alarm.memberId();
             if (id == then.ownId() || (all && then.members().stream().noneMatch(each -> each.id() == id))) {
-                propose(new AlarmRequest(DEACTIVATE, id, CORRUPT), "disarm-corrupt-alarm", "the members have the same keys");
+                propose(
+                        new AlarmRequest(DEACTIVATE, id, CORRUPT),
+                        "disarm-corrupt-alarm",
+                        "the members have the same keys");
             }
         }
     }
@@ -209,7 +220,9 @@ final class HashCheck implements Duty {
     private void propose(AlarmRequest request, String action, String reason) {
         context.journal().record(action, reason);
         var unused = member.propose(request, Caller.process()).exceptionally(failure -> {
-            LOG.atWarn().addKeyValue("error", Futures.unwrap(failure).getMessage()).log("failed to change an alarm");
+            LOG.atWarn()
+                    .addKeyValue("error", Futures.unwrap(failure).getMessage())
+                    .log("failed to change an alarm");
             return null;
         });
     }

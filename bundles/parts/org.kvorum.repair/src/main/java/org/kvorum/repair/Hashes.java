@@ -33,7 +33,9 @@ record Hashes(Map<Long, KvHash.Value> byMember) {
         return Answers.of(members, member -> question.apply(member, revision)
                         .thenApply(hash -> Optional.ofNullable(hash instanceof KvHash.Value value ? value : null)))
                 .thenCompose(answers -> {
-                    var revisions = answers.values().stream().mapToLong(KvHash.Value::hashRevision).summaryStatistics();
+                    var revisions = answers.values().stream()
+                            .mapToLong(KvHash.Value::hashRevision)
+                            .summaryStatistics();
                     if (revision == 0 && 0 < revisions.getMin() && revisions.getMin() < revisions.getMax()) {
                         return ask(members, revisions.getMin(), question);
                     }
@@ -53,7 +55,9 @@ record Hashes(Map<Long, KvHash.Value> byMember) {
 
     /** Returns the members that have the hash of one member, itself included. */
     Set<Long> equalTo(long id) {
-        return comparableWith(id).stream().filter(other -> hashOf(other) == hashOf(id)).collect(Collectors.toSet());
+        return comparableWith(id).stream()
+                .filter(other -> hashOf(other) == hashOf(id))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the members whose hash must equal that of one member, itself included. */
@@ -61,7 +65,9 @@ record Hashes(Map<Long, KvHash.Value> byMember) {
         var one = byMember.get(id);
         var found = new TreeSet<Long>();
         byMember.forEach((other, hash) -> {
-            if (one != null && hash.compactRevision() == one.compactRevision() && hash.hashRevision() == one.hashRevision()) {
+            if (one != null
+                    && hash.compactRevision() == one.compactRevision()
+                    && hash.hashRevision() == one.hashRevision()) {
                 found.add(other);
             }
         });

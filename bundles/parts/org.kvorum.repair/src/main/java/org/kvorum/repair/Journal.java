@@ -70,7 +70,8 @@ final class Journal {
     synchronized void record(String action, String reason) {
         LOG.atWarn().addKeyValue("action", action).addKeyValue("reason", reason).log("automatic repair");
         actions.add(1, action);
-        var line = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)).replaceAll("\\R", " ");
+        var line = reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX))
+                .replaceAll("\\R", " ");
         var next = new ArrayList<>(history.subList(Math.max(0, history.size() + 1 - EVENTS_MAX), history.size()));
         next.add(new RepairEvent(environment.clock().instant().truncatedTo(ChronoUnit.MILLIS), action, line));
         history = List.copyOf(next);
@@ -85,6 +86,9 @@ final class Journal {
     }
 
     private void warn(String message, Exception cause) {
-        LOG.atWarn().addKeyValue("path", file).addKeyValue("error", cause.toString()).log(message);
+        LOG.atWarn()
+                .addKeyValue("path", file)
+                .addKeyValue("error", cause.toString())
+                .log(message);
     }
 }

@@ -32,7 +32,9 @@ final class MembersFile {
         }
         try {
             var text = SmallFiles.read(context.environment().disk(), Path.of(path));
-            var members = memberships.initial(text.strip().replaceAll("[\\s,]+", ","), "").members();
+            var members = memberships
+                    .initial(text.strip().replaceAll("[\\s,]+", ","), "")
+                    .members();
             lastError = "";
             return members;
         } catch (IOException | IllegalArgumentException e) {

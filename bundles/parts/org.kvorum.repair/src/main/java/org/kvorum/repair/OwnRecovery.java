@@ -45,8 +45,11 @@ final class OwnRecovery implements Duty {
 
     /** Returns whether a member is a learner that is to promote itself. */
     static boolean isCatchingUp(Member member) {
-        return RepairId.of(member.memberId(), member.clusterId()).filter(RepairId::votes).isPresent()
-                && member.cluster().members().stream().noneMatch(each -> each.id() == member.memberId() && !each.learner());
+        return RepairId.of(member.memberId(), member.clusterId())
+                        .filter(RepairId::votes)
+                        .isPresent()
+                && member.cluster().members().stream()
+                        .noneMatch(each -> each.id() == member.memberId() && !each.learner());
     }
 
     private void promoteIfDue(Situation now) {
@@ -66,7 +69,8 @@ final class OwnRecovery implements Duty {
                             promoting = false;
                             if (failure != null) {
                                 LOG.atWarn()
-                                        .addKeyValue("error", Futures.unwrap(failure).getMessage())
+                                        .addKeyValue(
+                                                "error", Futures.unwrap(failure).getMessage())
                                         .log("could not promote this learner; trying again");
                             }
                         },

@@ -83,7 +83,9 @@ final class Recovery {
     /** Begins the rounds. Any thread. */
     CompletableFuture<Recovered> start() {
         if (damage != null) {
-            LOG.atError().addKeyValue("error", cause).log("this member cannot use its data; it serves no clients until it is repaired");
+            LOG.atError()
+                    .addKeyValue("error", cause)
+                    .log("this member cannot use its data; it serves no clients until it is repaired");
         }
         member.loop().execute(this::round);
         return recovered;
@@ -171,7 +173,11 @@ final class Recovery {
         long begunNanos = context.nanos();
         tell(State.REPAIRING, "comparing the hashes of the other members");
         // After a failure, the revision may be one that a member has compacted.
-        var unused = Hashes.ask(majority.healthy(), agreeing == null ? majority.revision() : 0, (other, revision) -> member.peers().hashKv(other.peerUrls(), majority.clusterId(), revision, patience))
+        var unused = Hashes.ask(
+                        majority.healthy(),
+                        agreeing == null ? majority.revision() : 0,
+                        (other, revision) ->
+                                member.peers().hashKv(other.peerUrls(), majority.clusterId(), revision, patience))
                 .thenAcceptAsync(
                         hashes -> {
                             var group = hashes.largestGroup();
@@ -181,7 +187,8 @@ final class Recovery {
                                 patience = patience.plus(patience);
                             }
                             agreeing = group;
-                            comparedUntilNanos = context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos();
+                            comparedUntilNanos =
+                                    context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos();
                         },
                         member.loop());
     }
@@ -205,7 +212,8 @@ final class Recovery {
         return change.handleAsync(
                 (done, failure) -> {
                     if (failure != null) {
-                        remind(new Step.Wait(report.state(), "a step has failed, and is repeated: " + Futures.unwrap(failure)));
+                        remind(new Step.Wait(
+                                report.state(), "a step has failed, and is repeated: " + Futures.unwrap(failure)));
                     }
                     return true;
                 },
@@ -230,16 +238,24 @@ final class Recovery {
         }
         if (step instanceof Step.Leave leave) {
             left = leave.old();
-            journal.accept("remove-old-id", "removing member " + Long.toHexString(left.id()) + ", which has forgotten its votes");
-            return member.proposeVacancy(through(leave.majority()), leave.majority().clusterId(), leave.old().id());
+            journal.accept(
+                    "remove-old-id",
+                    "removing member " + Long.toHexString(left.id()) + ", which has forgotten its votes");
+            return member.proposeVacancy(
+                    through(leave.majority()),
+                    leave.majority().clusterId(),
+                    leave.old().id());
         }
         if (step instanceof Step.Add add) {
-            journal.accept("add-learner", "adding a learner at " + String.join(",", add.learner().peerUrls()));
+            journal.accept(
+                    "add-learner",
+                    "adding a learner at " + String.join(",", add.learner().peerUrls()));
             return member.proposeLearner(through(add.majority()), add.majority().clusterId(), add.learner());
         }
         var announce = (Step.Announce) step;
         announcedId = announce.id();
-        return member.proposeStart(through(announce.majority()), announce.majority().clusterId(), announce.id());
+        return member.proposeStart(
+                through(announce.majority()), announce.majority().clusterId(), announce.id());
     }
 
     /** Each attempt goes through another member. */

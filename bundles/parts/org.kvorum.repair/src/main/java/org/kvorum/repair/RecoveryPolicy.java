@@ -47,7 +47,9 @@ final class RecoveryPolicy {
         this.own = members.stream()
                 .filter(member -> !Collections.disjoint(member.peerUrls(), self.urls()))
                 .findFirst()
-                .or(() -> members.stream().filter(member -> 0 < callers(member, members)).findFirst())
+                .or(() -> members.stream()
+                        .filter(member -> 0 < callers(member, members))
+                        .findFirst())
                 .orElse(null);
         var healthy = otherVoters().stream().filter(this::isHealthy).toList();
         long revision = healthy.stream()
@@ -75,7 +77,10 @@ final class RecoveryPolicy {
             return new RecoveryPolicy(facts, witness.get()).decide();
         }
         var founders = facts.founders();
-        if (damage != null && founders != null && founders.members().size() == 1 && facts.calls().isEmpty()) {
+        if (damage != null
+                && founders != null
+                && founders.members().size() == 1
+                && facts.calls().isEmpty()) {
             return new Step.Refuse(damage.finding()
                     + "; no other member is known that could repair this one: start the others, or restore a backup");
         }
@@ -88,8 +93,11 @@ final class RecoveryPolicy {
             return join();
         }
         if (self.memberId() == listed.id() && self.vainRebuilds() < VAIN_REBUILDS_MAX) {
-            var source = agreeing().filter(member -> reportOf(member).isPresent()).findFirst();
-            if (source.isPresent() || self.vainRebuilds() == 0 || facts.progress().agreeing() == null) {
+            var source =
+                    agreeing().filter(member -> reportOf(member).isPresent()).findFirst();
+            if (source.isPresent()
+                    || self.vainRebuilds() == 0
+                    || facts.progress().agreeing() == null) {
                 return obstacle(listed, self.rebuilds(), false)
                         .orElseGet(() -> source.<Step>map(Step.Fetch::new).orElseGet(Step.Replay::new));
             }
@@ -124,20 +132,18 @@ final class RecoveryPolicy {
                 vacancy.map(gone -> streakOf(gone).plus(facts.now()).repairs()).orElse(0),
                 facts.now());
         var urls = vacancy.map(MemberInfo::peerUrls).orElse(self.urls());
-        var learner = new MemberInfo(id.toId(clusterId), "", urls.stream().sorted().toList(), List.of(), true);
+        var learner =
+                new MemberInfo(id.toId(clusterId), "", urls.stream().sorted().toList(), List.of(), true);
         return obstacle(null, Streak.NONE, true).orElseGet(() -> new Step.Add(majority, learner));
     }
 
     /**
      * Returns whether a member that was just added may start although the others are no majority without it, as when a
-     * cluster grows from one voter to two. Every majority then includes the other voter, which remembers what this
-     * one may have forgotten.
+     * cluster grows from one voter to two. Every majority then includes the other voter, which remembers what this one
+     * may have forgotten.
      */
     private boolean isNeededForAMajority(MemberInfo listed) {
-        return self.damage() == null
-                && !listed.learner()
-                && voters() == 2
-                && callers(listed, otherVoters()) == 1;
+        return self.damage() == null && !listed.learner() && voters() == 2 && callers(listed, otherVoters()) == 1;
     }
 
     /** Returns the step that must come before any change; empty if the way is free. */
@@ -154,7 +160,8 @@ final class RecoveryPolicy {
         if (majority.quorum() <= majority.healthy().size()) {
             return Optional.empty();
         }
-        var missing = otherVoters().stream().filter(member -> !majority.healthy().contains(member));
+        var missing =
+                otherVoters().stream().filter(member -> !majority.healthy().contains(member));
         return waiting("a repair needs " + majority.quorum() + " healthy voters beside this one, and the cluster has "
                 + majority.healthy().size() + "; not healthy, or without a leader: " + names(missing));
     }
@@ -171,7 +178,8 @@ final class RecoveryPolicy {
         return facts.progress().turn() == Facts.Turn.NONE && streak.holdsBack(facts.now(), facts.waited())
                 ? Optional.of(new Step.Wait(
                         State.HELD_BACK,
-                        "this member was repaired " + streak.repairs() + " times in a row, so the next repair waits until "
+                        "this member was repaired " + streak.repairs()
+                                + " times in a row, so the next repair waits until "
                                 + streak.last().plus(streak.pause()) + "; check its disk"))
                 : Optional.empty();
     }
@@ -204,11 +212,15 @@ final class RecoveryPolicy {
     }
 
     private Optional<Step> withoutPlace() {
-        var learners = members.stream().filter(member -> member.learner() && !member.equals(own)).toList();
+        var learners = members.stream()
+                .filter(member -> member.learner() && !member.equals(own))
+                .toList();
         // A member in the middle of its replacement goes first, also if it has lost its turn by a restart.
         var midway = Stream.concat(
                         own != null && !own.learner() ? vacancies() : Stream.empty(),
-                        learners.stream().filter(member -> RepairId.isToVote(member, clusterId)).filter(member -> own == null || !own.learner()))
+                        learners.stream()
+                                .filter(member -> RepairId.isToVote(member, clusterId))
+                                .filter(member -> own == null || !own.learner()))
                 .filter(member -> facts.peerAt(member.peerUrls()).isPresent())
                 .findFirst();
         if (midway.isPresent()) {
@@ -230,7 +242,8 @@ final class RecoveryPolicy {
         }
         return majority.quorum() <= agreeing().count()
                 ? Optional.empty()
-                : waiting("no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
+                : waiting("no majority of the members has the same hash of its keys: "
+                        + names(majority.healthy().stream()));
     }
 
     private Stream<MemberInfo> agreeing() {
@@ -255,8 +268,9 @@ final class RecoveryPolicy {
     private long callers(MemberInfo called, List<MemberInfo> among) {
         return among.stream()
                 .filter(member -> facts.calls().stream()
-                        .anyMatch(call ->
-                                call.clusterId() == clusterId && call.from() == member.id() && call.to() == called.id()))
+                        .anyMatch(call -> call.clusterId() == clusterId
+                                && call.from() == member.id()
+                                && call.to() == called.id()))
                 .count();
     }
 
@@ -271,7 +285,9 @@ final class RecoveryPolicy {
     }
 
     private List<MemberInfo> otherVoters() {
-        return members.stream().filter(member -> !member.learner() && !member.equals(own)).toList();
+        return members.stream()
+                .filter(member -> !member.learner() && !member.equals(own))
+                .toList();
     }
 
     static String names(Stream<MemberInfo> members) {

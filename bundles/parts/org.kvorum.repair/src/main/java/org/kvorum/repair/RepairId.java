@@ -11,7 +11,8 @@ import org.kvorum.api.member.MemberInfo;
  * The id that a member gives itself when it joins. It carries what a repair must not forget, because the member list is
  * the only place that outlasts a lost disk and that etcd keeps too.
  *
- * <p>From the highest bit on: 27 bits that tell it from other ids, the vote, 4 bits for the repairs, and 32 for the time.
+ * <p>From the highest bit on: 27 bits that tell it from other ids, the vote, 4 bits for the repairs, and 32 for the
+ * time.
  *
  * @param votes whether the learner is to become a voter
  * @param repairs how many repairs in a row have led to this id
@@ -31,7 +32,8 @@ record RepairId(boolean votes, int repairs, Instant time) {
 
     /** Returns whether a member has a vote, or is on its way to one. */
     static boolean isToVote(MemberInfo member, long clusterId) {
-        return !member.learner() || of(member.id(), clusterId).filter(RepairId::votes).isPresent();
+        return !member.learner()
+                || of(member.id(), clusterId).filter(RepairId::votes).isPresent();
     }
 
     long toId(long clusterId) {
@@ -39,7 +41,10 @@ record RepairId(boolean votes, int repairs, Instant time) {
                 | (long) Math.min(repairs, REPAIRS_MAX) << 32
                 | (time.getEpochSecond() & 0xffff_ffffL);
         var check = new CRC32C();
-        check.update(ByteBuffer.allocate(2 * Long.BYTES).putLong(clusterId).putLong(content).flip());
+        check.update(ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(clusterId)
+                .putLong(content)
+                .flip());
         return (check.getValue() << CONTENT_BITS) | (content & CONTENT);
     }
 }

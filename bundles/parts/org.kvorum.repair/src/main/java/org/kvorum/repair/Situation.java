@@ -19,7 +19,11 @@ import org.kvorum.api.member.RepairStatus;
  * @param connected itself, and the members to which its connection works
  */
 record Situation(
-        long nanos, MemberStatus status, List<MemberInfo> members, Map<Long, RepairReport> reports, Set<Long> connected) {
+        long nanos,
+        MemberStatus status,
+        List<MemberInfo> members,
+        Map<Long, RepairReport> reports,
+        Set<Long> connected) {
     long ownId() {
         return status.memberId();
     }

@@ -81,7 +81,8 @@ final class Supervisor {
         var state = OwnRecovery.isCatchingUp(member) ? State.REPAIRING : State.HEALTHY;
         return new RepairReport(
                 status.memberId(),
-                fault.map(found -> found.damaged() ? State.DAMAGED : State.STALLED).orElse(state),
+                fault.map(found -> found.damaged() ? State.DAMAGED : State.STALLED)
+                        .orElse(state),
                 fault.map(MemberFault::reason).orElse(state == State.REPAIRING ? "catching up as a learner" : ""),
                 status.term(),
                 blank,

@@ -74,7 +74,9 @@ final class Survey {
                 .filter(other -> callers.stream().noneMatch(call -> call.to() == other.id()));
         var seen = new HashSet<>(context.settings().get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         var addresses = new ArrayList<List<String>>();
-        Stream.concat(Stream.concat(known, configured).map(MemberInfo::peerUrls), callers.stream().map(PeerCall::urls))
+        Stream.concat(
+                        Stream.concat(known, configured).map(MemberInfo::peerUrls),
+                        callers.stream().map(PeerCall::urls))
                 .forEach(urls -> {
                     if (Collections.disjoint(seen, urls) && seen.addAll(urls)) {
                         addresses.add(urls);
@@ -96,7 +98,9 @@ final class Survey {
     private void discover(boolean nobodyCalls) {
         if (undiscovered != null && nobodyCalls && peers.isEmpty()) {
             failure.accept(undiscovered);
-        } else if (!discovering && LISTENING.compareTo(waited()) < 0 && peers.stream().noneMatch(Peer::current)) {
+        } else if (!discovering
+                && LISTENING.compareTo(waited()) < 0
+                && peers.stream().noneMatch(Peer::current)) {
             discovering = true;
             var unused = member.founders()
                     .whenCompleteAsync(

@@ -37,7 +37,8 @@ final class UnlistedMembers implements Duty {
     @Override
     public void round(Situation now) {
         var silent = now.members().stream()
-                .filter(each -> !now.connected().contains(each.id()) && !now.reports().containsKey(each.id()))
+                .filter(each ->
+                        !now.connected().contains(each.id()) && !now.reports().containsKey(each.id()))
                 .toList();
         silentSince.keySet().retainAll(silent.stream().map(MemberInfo::id).toList());
         silent.forEach(each -> silentSince.putIfAbsent(each.id(), now.nanos()));
@@ -65,17 +66,25 @@ final class UnlistedMembers implements Duty {
     private void remove(MemberInfo gone) {
         removing = true;
         var name = RecoveryPolicy.names(Stream.of(gone));
-        var unused = member.cluster().removeMember(gone.id(), Caller.process()).whenCompleteAsync((change, failure) -> {
-            removing = false;
-            if (failure == null) {
-                context.journal().record("remove-unlisted", "removed " + name + ", which has stopped and is not in --members-file");
-            } else {
-                silentSince.remove(gone.id());
-                LOG.atWarn()
-                        .addKeyValue("member", name)
-                        .addKeyValue("error", Futures.unwrap(failure).getMessage())
-                        .log("could not remove a member that is not in --members-file");
-            }
-        }, loop);
+        var unused = member.cluster()
+                .removeMember(gone.id(), Caller.process())
+                .whenCompleteAsync(
+                        (change, failure) -> {
+                            removing = false;
+                            if (failure == null) {
+                                context.journal()
+                                        .record(
+                                                "remove-unlisted",
+                                                "removed " + name + ", which has stopped and is not in --members-file");
+                            } else {
+                                silentSince.remove(gone.id());
+                                LOG.atWarn()
+                                        .addKeyValue("member", name)
+                                        .addKeyValue(
+                                                "error", Futures.unwrap(failure).getMessage())
+                                        .log("could not remove a member that is not in --members-file");
+                            }
+                        },
+                        loop);
     }
 }

@@ -38,7 +38,9 @@ final class HashCheckTest {
                 hashes.put((long) i, new KvHash.Value(letter, Character.isUpperCase(letter) ? 5 : 1, 9, 9));
             }
         }
-        var voterIds = LongStream.range(letters.length() - voters, letters.length()).boxed().collect(Collectors.toSet());
+        var voterIds = LongStream.range(letters.length() - voters, letters.length())
+                .boxed()
+                .collect(Collectors.toSet());
         assertThat(HashCheck.judge(new Hashes(hashes), 0, voterIds)).isEqualTo(verdict);
     }
 }

@@ -52,13 +52,15 @@ final class RecoveryPolicyTest {
         turn = Facts.Turn.CLAIMED;
         assertThat(decide()).isInstanceOf(Step.Compare.class);
         agreeing = Set.of(1L, 2L);
-        assertThat(decide()).isInstanceOfSatisfying(Step.Leave.class, leave -> assertThat(leave.old()).isEqualTo(voter(3)));
+        assertThat(decide()).isInstanceOfSatisfying(Step.Leave.class, leave -> assertThat(leave.old())
+                .isEqualTo(voter(3)));
     }
 
     @Test
     void nothingHappensWithoutAHealthyMajority() {
         peers.put(2, () -> new Peer(urls(2), report(2, State.DAMAGED), list(), true));
-        assertWaits("needs 2 healthy voters beside this one, and the cluster has 1; not healthy, or without a leader: m2");
+        assertWaits(
+                "needs 2 healthy voters beside this one, and the cluster has 1; not healthy, or without a leader: m2");
         peers.put(2, () -> new Peer(urls(2), null, list(), false));
         damage = STORE;
         assertWaits("needs 2 healthy voters");
@@ -104,7 +106,8 @@ final class RecoveryPolicyTest {
         members.set(2, new MemberInfo(new RepairId(true, 3, NOW).toId(CLUSTER), "m3", urls(3), urls(3), false));
         turn = Facts.Turn.NONE;
         now = NOW.plusSeconds(14);
-        assertThat(decide()).isInstanceOfSatisfying(Step.Wait.class, wait -> assertThat(wait.state()).isEqualTo(State.HELD_BACK));
+        assertThat(decide()).isInstanceOfSatisfying(Step.Wait.class, wait -> assertThat(wait.state())
+                .isEqualTo(State.HELD_BACK));
         now = NOW.plusSeconds(15);
         assertThat(decide()).isInstanceOf(Step.Claim.class);
     }
@@ -172,17 +175,21 @@ final class RecoveryPolicyTest {
         var id = new RepairId(true, 2, NOW);
         assertThat(RepairId.of(id.toId(CLUSTER), CLUSTER)).contains(id);
         assertThat(RepairId.of(id.toId(CLUSTER), CLUSTER + 1)).isEmpty();
-        assertThat(new Random(1).longs(100_000)).allMatch(other -> RepairId.of(other, CLUSTER).isEmpty());
+        assertThat(new Random(1).longs(100_000))
+                .allMatch(other -> RepairId.of(other, CLUSTER).isEmpty());
     }
 
     @Test
     void pausesGrowEndAfterACalmTimeAndOutlastNoJumpOfTheClock() {
-        assertThat(IntStream.of(2, 3, 4, 5, 15).mapToObj(repairs -> new Streak(repairs, NOW).pause().toSeconds()))
+        assertThat(IntStream.of(2, 3, 4, 5, 15)
+                        .mapToObj(repairs -> new Streak(repairs, NOW).pause().toSeconds()))
                 .containsExactly(0L, 15L, 30L, 60L, 3600L);
         var streak = new Streak(5, NOW);
         assertThat(streak.plus(NOW.plus(Duration.ofHours(7))).repairs()).isEqualTo(1);
-        assertThat(streak.holdsBack(NOW.minusSeconds(3600), Duration.ofSeconds(59))).isTrue();
-        assertThat(streak.holdsBack(NOW.minusSeconds(3600), Duration.ofSeconds(60))).isFalse();
+        assertThat(streak.holdsBack(NOW.minusSeconds(3600), Duration.ofSeconds(59)))
+                .isTrue();
+        assertThat(streak.holdsBack(NOW.minusSeconds(3600), Duration.ofSeconds(60)))
+                .isFalse();
     }
 
     private Optional<RepairId> addedId() {
@@ -190,7 +197,8 @@ final class RecoveryPolicyTest {
     }
 
     private void assertWaits(String reason) {
-        assertThat(decide()).isInstanceOfSatisfying(Step.Wait.class, wait -> assertThat(wait.reason()).contains(reason));
+        assertThat(decide()).isInstanceOfSatisfying(Step.Wait.class, wait -> assertThat(wait.reason())
+                .contains(reason));
     }
 
     private Step decide() {
@@ -199,7 +207,8 @@ final class RecoveryPolicyTest {
                 .flatMap(own -> callers.stream().map(from -> new PeerCall(CLUSTER, from, own.id(), urls(from))))
                 .toList();
         return RecoveryPolicy.decide(new Facts(
-                new Facts.Self("m3", urls(3), true, wanted, 1, damage, damage == null ? 0 : 3, Streak.NONE, vainRebuilds),
+                new Facts.Self(
+                        "m3", urls(3), true, wanted, 1, damage, damage == null ? 0 : 3, Streak.NONE, vainRebuilds),
                 new Facts.Progress(0, Duration.ZERO, turn, agreeing, null, announcedId),
                 new InitialCluster(CLUSTER, List.of(voter(1), voter(2), voter(3))),
                 calls,

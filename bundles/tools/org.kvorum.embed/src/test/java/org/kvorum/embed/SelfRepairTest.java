@@ -34,7 +34,8 @@ final class SelfRepairTest {
             // No checksum shows this: the member skips the put, and nothing follows it.
             long last = servers.get(0).member().status().appliedIndex();
             var skipped = servers.get(0).member().diagnostics().raftLog(index + 1, 100, Caller.process()).get().stream()
-                    .filter(entry -> entry.index() <= last && entry.data().toStringUtf8().contains("balance"))
+                    .filter(entry ->
+                            entry.index() <= last && entry.data().toStringUtf8().contains("balance"))
                     .map(entry -> String.valueOf(entry.index()))
                     .collect(Collectors.joining(","));
             wrong = KvorumServer.start(wrong.config().flag("unsafe-skip-entries", skipped));

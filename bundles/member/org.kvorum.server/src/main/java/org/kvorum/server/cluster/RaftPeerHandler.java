@@ -24,7 +24,12 @@ import org.slf4j.LoggerFactory;
  * @param failure called with the reason if the member must stop
  */
 public record RaftPeerHandler(
-        ConsensusLoop consensus, Membership membership, DatabaseCheck received, LivingMembers living, Consumer<Throwable> failure, FailPoints failPoints)
+        ConsensusLoop consensus,
+        Membership membership,
+        DatabaseCheck received,
+        LivingMembers living,
+        Consumer<Throwable> failure,
+        FailPoints failPoints)
         implements PeerHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RaftPeerHandler.class);
 

@@ -21,8 +21,8 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.ReceivedDatabases;
 
 /**
- * Sets damaged files aside, in {@code <data-dir>/damaged/<number>-<time>}. Only the newest folders are kept. All methods
- * block, and the member must not run.
+ * Sets damaged files aside, in {@code <data-dir>/damaged/<number>-<time>}. Only the newest folders are kept. All
+ * methods block, and the member must not run.
  */
 record DamagedFiles(Environment environment, ServerSettings options) {
     private static final int KEPT = 2;
@@ -125,8 +125,8 @@ record DamagedFiles(Environment environment, ServerSettings options) {
         for (var name : used.subList(0, Math.max(0, used.size() + 1 - KEPT))) {
             EngineStores.deleteWhole(disk(), parent.resolve(name));
         }
-        var folder = parent.resolve(
-                String.format(Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));
+        var folder = parent.resolve(String.format(
+                Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));
         disk().createDirectories(folder);
         disk().syncDirectory(parent);
         disk().syncDirectory(options.dataDirectory());

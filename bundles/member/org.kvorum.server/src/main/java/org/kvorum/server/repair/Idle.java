@@ -236,7 +236,8 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
             var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_PATIENCE);
             over = CompletableFuture.anyOf(awaited, request.toCompletableFuture());
         }
-        return over.thenApplyAsync(done -> awaited.isDone() ? Optional.of(use(awaited.join())) : Optional.empty(), loop);
+        return over.thenApplyAsync(
+                done -> awaited.isDone() ? Optional.of(use(awaited.join())) : Optional.empty(), loop);
     }
 
     private Path use(Snapshot snapshot) {

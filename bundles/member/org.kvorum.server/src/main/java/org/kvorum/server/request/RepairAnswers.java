@@ -37,8 +37,8 @@ public record RepairAnswers(
     }
 
     /**
-     * Sends the database to a member, if that member itself says that it is being repaired. So a stranger cannot cause a
-     * transfer. The database has all that was committed before the call.
+     * Sends the database to a member, if that member itself says that it is being repaired. So a stranger cannot cause
+     * a transfer. The database has all that was committed before the call.
      */
     public CompletionStage<Void> sendDatabase(long to) {
         var urls = membership.member(to).map(MemberInfo::peerUrls).orElse(List.of());
@@ -54,6 +54,7 @@ public record RepairAnswers(
                     }
                     return barrier.linearizable();
                 })
-                .thenCompose(read -> sender.sendOnRequest(to, memberId, barrier.consensus().view().term()));
+                .thenCompose(read -> sender.sendOnRequest(
+                        to, memberId, barrier.consensus().view().term()));
     }
 }

@@ -16,7 +16,8 @@ import org.kvorum.raft.LostEntriesError;
 public final class Damages {
     /** The remedy at the end of a message is for a person. */
     private static final Pattern REMEDY = Pattern.compile(
-            "; (the data of this member is damaged|remove th|restore |put back|if only this|correct --).*", Pattern.DOTALL);
+            "; (the data of this member is damaged|remove th|restore |put back|if only this|correct --).*",
+            Pattern.DOTALL);
 
     private Damages() {}
 
@@ -33,7 +34,8 @@ public final class Damages {
 
     /** Returns a damage with the finding of a failure. */
     static Damage in(Damage.Part part, Throwable cause) {
-        return new Damage(part, REMEDY.matcher(String.valueOf(cause.getMessage())).replaceFirst(""));
+        return new Damage(
+                part, REMEDY.matcher(String.valueOf(cause.getMessage())).replaceFirst(""));
     }
 
     private static Damage.@Nullable Part partOf(Throwable cause) {

@@ -141,7 +141,9 @@ public final class Watchdog {
         if (damage.compareAndSet(null, new MemberFault(true, String.valueOf(cause.getMessage())))) {
             LOG.atError()
                     .setCause(cause)
-                    .addKeyValue("hint", "unless --auto-repair does it, replace this member, or restore a backup: see docs/operate/cluster.md")
+                    .addKeyValue(
+                            "hint",
+                            "unless --auto-repair does it, replace this member, or restore a backup: see docs/operate/cluster.md")
                     .log("the data of this member is damaged; it fails its health checks and gives up the leadership");
         }
     }

@@ -93,7 +93,9 @@ public final class Bootstrap {
             var lock = lock();
             var choice = new EngineChoice(parts, options);
             engine = choice.engine();
-            return parts.wals().exists(disk, options.wal()) ? restart(lock, choice) : firstStart(lock, choice, recovered);
+            return parts.wals().exists(disk, options.wal())
+                    ? restart(lock, choice)
+                    : firstStart(lock, choice, recovered);
         } catch (IOException e) {
             throw refusal(e);
         }
@@ -210,17 +212,21 @@ public final class Bootstrap {
 
     // ------------------------------------------------------------ a first start
 
-    private MemberData firstStart(AutoCloseable lock, EngineChoice choice, @Nullable Recovered recovered) throws IOException {
+    private MemberData firstStart(AutoCloseable lock, EngineChoice choice, @Nullable Recovered recovered)
+            throws IOException {
         choice.recordNew(created);
         var files = stateFiles();
         var before = files.stores().paths();
         var newest = files.stores().openNewest();
         var backend = openBackend(newest.store(), files.stores(), before);
         if (backend.consistentIndex() != 0) {
-            throw new StartException(Damage.Part.LOG, "data directory " + options.dataDirectory() + " holds a store of the "
-                    + engine.name() + " engine up to log index " + backend.consistentIndex()
-                    + ", but there is no write-ahead log in " + options.wal().walDirectory()
-                    + ": correct --wal-dir, restore the log, or move the data directory away to start anew");
+            throw new StartException(
+                    Damage.Part.LOG,
+                    "data directory " + options.dataDirectory() + " holds a store of the "
+                            + engine.name() + " engine up to log index " + backend.consistentIndex()
+                            + ", but there is no write-ahead log in "
+                            + options.wal().walDirectory()
+                            + ": correct --wal-dir, restore the log, or move the data directory away to start anew");
         }
         var place = InitialMembers.place(parts, options, recovered);
         var founding = place.founding();

@@ -44,9 +44,12 @@ final class RecoveredLog {
         this.content = wals.open(disk, options, start);
         resources.track(content.wal());
         if (last() < content.hardState().commit()) {
-            throw new StartException(Damage.Part.LOG, name() + " says that it is committed up to log index "
-                    + content.hardState().commit() + " but ends at " + last() + "; restore the missing segments, or "
-                    + REMEDY);
+            throw new StartException(
+                    Damage.Part.LOG,
+                    name() + " says that it is committed up to log index "
+                            + content.hardState().commit() + " but ends at " + last()
+                            + "; restore the missing segments, or "
+                            + REMEDY);
         }
     }
 
@@ -67,8 +70,10 @@ final class RecoveredLog {
      */
     void continueFrom(long applied, String store) throws IOException {
         if (last() < applied) {
-            throw new StartException(Damage.Part.LOG, store + " has applied log index " + applied + " but " + name() + " ends at "
-                    + last() + "; restore the missing segments, or " + REMEDY);
+            throw new StartException(
+                    Damage.Part.LOG,
+                    store + " has applied log index " + applied + " but " + name() + " ends at " + last()
+                            + "; restore the missing segments, or " + REMEDY);
         }
         if (start.index() <= applied) {
             return;
@@ -114,10 +119,12 @@ final class RecoveredLog {
      */
     void requireEntry(long index, long term) {
         if (term != 0 && term != termAt(index)) {
-            throw new StartException(Damage.Part.LOG, "the store has applied log index " + index + " of term " + term
-                    + ", but that entry has term " + termAt(index) + " in " + name()
-                    + ", so they do not belong together; put back the store that this member has used last, or "
-                    + REMEDY);
+            throw new StartException(
+                    Damage.Part.LOG,
+                    "the store has applied log index " + index + " of term " + term
+                            + ", but that entry has term " + termAt(index) + " in " + name()
+                            + ", so they do not belong together; put back the store that this member has used last, or "
+                            + REMEDY);
         }
     }
 
@@ -130,9 +137,12 @@ final class RecoveredLog {
             return Bytes.EMPTY;
         }
         var snapshot = wals.readSnapshot(disk, options, start)
-                .orElseThrow(() -> new StartException(Damage.Part.STORE, "the snapshot file of log index " + start.index()
-                        + " is missing in " + options.snapDirectory()
-                        + ", and up to etcd 3.5 only that file has the true members; restore it, or " + REMEDY));
+                .orElseThrow(() -> new StartException(
+                        Damage.Part.STORE,
+                        "the snapshot file of log index " + start.index()
+                                + " is missing in " + options.snapDirectory()
+                                + ", and up to etcd 3.5 only that file has the true members; restore it, or "
+                                + REMEDY));
         start = new WalSnapshot(start.index(), start.term(), snapshot.confState());
         return snapshot.data();
     }

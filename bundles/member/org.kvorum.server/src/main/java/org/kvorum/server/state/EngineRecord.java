@@ -73,7 +73,9 @@ public final class EngineRecord {
         var record = new EngineRecord(disk, new ServerSettings(settings).ownDirectory());
         try {
             var configured = settings.get(Setting.STORAGE_ENGINE);
-            return record.needsRepair(settings) ? configured : record.engineOfData().orElse(configured);
+            return record.needsRepair(settings)
+                    ? configured
+                    : record.engineOfData().orElse(configured);
         } catch (IOException e) {
             throw new StartException(
                     "cannot open --data-dir " + settings.get(Setting.DATA_DIR) + ": " + FileFailure.text(e), e);
@@ -123,7 +125,8 @@ public final class EngineRecord {
             return false;
         }
         var name = words()[0];
-        return !List.of(settings.get(Setting.STORAGE_ENGINE), ENGINE_OF_ETCD, "memory").contains(name)
+        return !List.of(settings.get(Setting.STORAGE_ENGINE), ENGINE_OF_ETCD, "memory")
+                        .contains(name)
                 && disk.list(directory).stream().noneMatch(store -> EngineStores.isOf(name, store));
     }
 

@@ -166,7 +166,8 @@ public final class HttpPeerClient implements PeerClient {
                 return Optional.empty();
             }
             expectOk(reply);
-            return Optional.of(RepairMessage.read(JsonParser.parseString(reply.text()).getAsJsonObject()));
+            return Optional.of(
+                    RepairMessage.read(JsonParser.parseString(reply.text()).getAsJsonObject()));
         });
     }
 

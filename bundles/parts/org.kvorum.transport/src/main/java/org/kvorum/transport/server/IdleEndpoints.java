@@ -46,14 +46,15 @@ final class IdleEndpoints {
     }
 
     private void report(Exchange exchange) {
-        var unused = handler.report().whenComplete((report, failure) -> loop.run(() -> {
-            if (failure == null) {
-                exchange.answer(QuestionEndpoints.json(RepairMessage.write(report)));
-            } else {
-                LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot answer a peer");
-                exchange.answer(HttpAnswers.internalError());
-            }
-        }));
+        var unused = handler.report()
+                .whenComplete((report, failure) -> loop.run(() -> {
+                    if (failure == null) {
+                        exchange.answer(QuestionEndpoints.json(RepairMessage.write(report)));
+                    } else {
+                        LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot answer a peer");
+                        exchange.answer(HttpAnswers.internalError());
+                    }
+                }));
     }
 
     private static Optional<PeerCall> callOf(HttpHeaders headers) {
