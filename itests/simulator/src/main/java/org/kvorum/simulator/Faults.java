@@ -268,7 +268,7 @@ final class Faults {
         // A watchdog that is held up itself notices nothing.
         watchdogsRun &= !stalled.equals(WATCHDOG_LOOP);
         int incarnation = machine.incarnation();
-        if (machine.isRunning() && VITAL_LOOPS.contains(stalled) && NOTICE_TIME.compareTo(duration) < 0) {
+        if (machine.process().isPresent() && VITAL_LOOPS.contains(stalled) && NOTICE_TIME.compareTo(duration) < 0) {
             loop.schedule(NOTICE_TIME, () -> {
                 if (watchdogsRun && machine.runs(incarnation)) {
                     world.trace().count("long stalls");

@@ -157,7 +157,7 @@ final class SimPeerClient implements PeerClient {
                         idle.machine(),
                         idle.loop(),
                         timeout,
-                        () -> idle.handler().report().thenApply(Optional::of),
+                        () -> report(idle),
                         loop().orElseThrow()))
                 .orElseGet(() -> ask(urls, timeout, target -> target.service().repairReport()));
         return report.whenComplete((answer, failure) -> {
@@ -165,6 +165,13 @@ final class SimPeerClient implements PeerClient {
                 owner.answered(urls, failure == null);
             }
         });
+    }
+
+    private CompletionStage<Optional<RepairReport>> report(SimListener.Idle idle) {
+        if (owner != null) {
+            idle.handler().called(owner.callTo(0));
+        }
+        return idle.handler().report().thenApply(Optional::of);
     }
 
     @Override

@@ -184,7 +184,11 @@ final class SimTransport implements Transport {
                 .map(Map.Entry::getKey)
                 .findFirst();
         called.ifPresent(active::remove);
-        return called.map(id -> new PeerCall(clusterId(), localId(), id, options.advertisedUrls()));
+        return called.map(this::callTo);
+    }
+
+    PeerCall callTo(long id) {
+        return new PeerCall(clusterId(), localId(), id, options.advertisedUrls());
     }
 
     /** Notes whether a peer has answered. Real streams connect all members, also those that send no messages. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -10,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -18,9 +15,10 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
-import org.kvorum.api.member.StartException;
 import org.kvorum.api.repair.Repair;
+import org.kvorum.api.wal.WalFactory;
 import org.kvorum.command.Command;
+import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Applier;
@@ -68,6 +66,7 @@ final class MemberAssembly {
 
     private final MemoryBudget.Tenant tenant;
     private final StorageAssembly storage;
+    private final WalFactory wals;
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
     private final @Nullable Repair repair;
@@ -104,6 +103,7 @@ final class MemberAssembly {
             Lifecycle lifecycle,
             @Nullable Repairing repairing) {
         repair = repairing == null ? null : repairing.repair();
+        wals = parts.wals();
         tenant = resources.track(resources.memory().join());
         var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
@@ -263,13 +263,21 @@ final class MemberAssembly {
                 runtime.tracer());
     }
 
+    private void sendSnapshot(Message.InstallSnapshot message) {
+        if (repair == null || repair.isTrusted()) {
+            storage.snapshotSender.send(message);
+        } else {
+            raft.consensus.reportSnapshot(message.to(), false);
+        }
+    }
+
     private RaftOutput newOutput(Applier applier) {
         return new RaftOutput(
                 data.memberId(),
                 raft.logWriter,
                 applier,
                 raft.peers,
-                storage.snapshotSender,
+                this::sendSnapshot,
                 raft.readIndexes,
                 raft.leadership,
                 raft.slowDisk,
@@ -309,7 +317,7 @@ final class MemberAssembly {
         loops.watchBy(watchdog);
         watchdog.watchDisk("the disk of the log", loops.log(), raft.logWriter::probe);
         if (options.fsync()) {
-            watchdog.watchDisk("the disk of the database", loops.commit(), this::probeDirectory);
+            watchdog.watchDisk("the disk of the database", loops.commit(), new FilesProbe(runtime, wals, data.files()));
         }
         watchdog.start(new Watchdog.Consensus(
                 () -> raft.consensus.view().commit(),
@@ -317,16 +325,6 @@ final class MemberAssembly {
                 () -> state.machine.alarms().list(Alarms.CORRUPT).stream()
                         .anyMatch(alarm -> alarm.memberId() == data.memberId()),
                 raft.consensus::setIneligible));
-    }
-
-    /** The open files of a deleted directory still work, but nothing in them is durable. */
-    private void probeDirectory() throws IOException {
-        var directory = runtime.options().memberDirectory();
-        try {
-            runtime.environment().disk().syncDirectory(directory);
-        } catch (NoSuchFileException e) {
-            runtime.watchdog().damaged(new StartException(Damage.Part.LOG, directory + " was deleted or moved"));
-        }
     }
 
     /** Closes every part, even if one of them fails to close: the process may continue and start the member again. */

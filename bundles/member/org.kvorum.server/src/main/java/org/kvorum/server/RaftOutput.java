@@ -2,6 +2,7 @@
 package org.kvorum.server;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Entry;
@@ -17,7 +18,6 @@ import org.kvorum.server.log.Leadership;
 import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.ReadIndexes;
 import org.kvorum.server.log.SlowDisk;
-import org.kvorum.server.state.SnapshotSender;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +27,7 @@ record RaftOutput(
         LogWriter logWriter,
         Applier applier,
         Peers peers,
-        SnapshotSender snapshotSender,
+        Consumer<Message.InstallSnapshot> snapshots,
         ReadIndexes readIndexes,
         Leadership leadership,
         SlowDisk slowDisk,
@@ -59,7 +59,7 @@ record RaftOutput(
     @Override
     public void send(List<Message> messages) {
         slowDisk.sending(messages);
-        peers.send(messages, snapshotSender::send);
+        peers.send(messages, snapshots);
     }
 
     @Override

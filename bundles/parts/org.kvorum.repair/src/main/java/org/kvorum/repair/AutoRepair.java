@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Upkeep;
@@ -22,6 +23,7 @@ final class AutoRepair implements Repair {
     private final MembersFile membersFile;
     private final AtomicInteger vainRebuilds = new AtomicInteger();
     private volatile @Nullable Supervisor supervisor;
+    private volatile @Nullable HashCheck hashes;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
     AutoRepair(Context context, MembershipFactory memberships) {
@@ -31,7 +33,9 @@ final class AutoRepair implements Repair {
 
     @Override
     public CompletableFuture<Recovered> recover(IdleMember member) {
-        var recovery = new Recovery(context, member, membersFile, vainRebuilds.getAndIncrement());
+        var before = supervisor;
+        var known = before == null ? List.<MemberInfo>of() : before.members();
+        var recovery = new Recovery(context, member, membersFile, known, vainRebuilds.getAndIncrement());
         supervisor = null;
         reporter = () -> CompletableFuture.completedFuture(recovery.report());
         return recovery.start();
@@ -44,9 +48,11 @@ final class AutoRepair implements Repair {
         var slowLeader = new SlowLeaderDuty(context, member);
         Supplier<Upkeep> upkeep = () -> new Upkeep(
                 defragmentation.step(), alarm.hasRoom(), member.pace().delay().toMillis(), slowLeader.isResting());
+        var check = new HashCheck(context, member);
+        hashes = check;
         var duties = List.of(
                 new OwnRecovery(context, member),
-                new HashCheck(context, member),
+                check,
                 new UnlistedMembers(context, member, membersFile),
                 defragmentation,
                 alarm,
@@ -68,6 +74,12 @@ final class AutoRepair implements Repair {
         var now = supervisor;
         return new RepairStatus(
                 true, now == null ? Map.of() : now.reports(), context.journal().history());
+    }
+
+    @Override
+    public boolean isTrusted() {
+        var check = hashes;
+        return check != null && check.isTrusted();
     }
 
     @Override

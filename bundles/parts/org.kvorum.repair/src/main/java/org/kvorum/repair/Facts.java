@@ -34,7 +34,8 @@ record Facts(
      * The idle member.
      *
      * @param urls its advertised peer URLs
-     * @param founder whether its flags let it found a cluster
+     * @param founder whether it may found a cluster
+     * @param mayBeAlone whether it has not just run beside other members
      * @param wanted whether {@code --members-file} names it
      * @param damage {@code null} if it has no data
      * @param memberId the id in its log; 0 unless only its store is damaged
@@ -45,6 +46,7 @@ record Facts(
             String name,
             List<String> urls,
             boolean founder,
+            boolean mayBeAlone,
             boolean wanted,
             long learnersMax,
             @Nullable Damage damage,

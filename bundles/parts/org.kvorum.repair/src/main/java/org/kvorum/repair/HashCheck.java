@@ -16,6 +16,7 @@ import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.command.AlarmRequest;
 import org.slf4j.Logger;
@@ -32,7 +33,12 @@ final class HashCheck implements Duty {
     private static final int DEACTIVATE = 2;
 
     /** The time for one answer. A member reads all of its records for it. */
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final long BYTES_PER_SECOND_MIN = 5 << 20;
+
+    /** A voter that is down gets this time to come back and decide a dispute, before the alarm stops all writes. */
+    private static final Duration DISPUTE_MAX = Duration.ofSeconds(30);
 
     /** The pause is this many times as long as the comparison, for each member that compares. */
     private static final int PAUSE_FACTOR = 100;
@@ -56,9 +62,13 @@ final class HashCheck implements Duty {
         AGREED,
         OTHERS_DIFFER,
         THIS_DIFFERS,
+        /** A voter differs from this member, and those that could decide between them have not answered. */
+        DISPUTED,
         /** All voters have answered, and no majority of them agrees. */
         SPLIT
     }
+
+    private static final Set<Verdict> DOUBTS = Set.of(Verdict.THIS_DIFFERS, Verdict.DISPUTED, Verdict.SPLIT);
 
     private final Context context;
     private final SupervisedMember supervised;
@@ -69,6 +79,17 @@ final class HashCheck implements Duty {
     private int sightings;
     private int roundsApart;
     private boolean alarmed;
+    private boolean everCompared;
+
+    /** The revision at which members differ, until a majority has confirmed this member there or later; else 0. */
+    private long disputedRevision;
+
+    private long disputedNanos;
+
+    /** An older revision, of a member that is behind, at which the dispute could not be decided. */
+    private long triedRevision;
+
+    private volatile boolean trusted;
 
     HashCheck(Context context, SupervisedMember supervised) {
         this.context = context;
@@ -84,7 +105,10 @@ final class HashCheck implements Duty {
         var group = new Hashes(ofVoters).largestGroup();
         var comparable = hashes.comparableWith(ownId);
         if (group.size() <= voters.size() / 2) {
-            return comparable.containsAll(voters) ? Verdict.SPLIT : Verdict.UNKNOWN;
+            if (comparable.containsAll(voters)) {
+                return Verdict.SPLIT;
+            }
+            return hashes.equalTo(ownId).containsAll(comparable) ? Verdict.UNKNOWN : Verdict.DISPUTED;
         }
         if (!comparable.containsAll(group)) {
             return Verdict.UNKNOWN;
@@ -108,6 +132,11 @@ final class HashCheck implements Duty {
                 .anyMatch(count -> now.quorum() <= count);
     }
 
+    /** See {@link Repair#isTrusted}. Any thread. */
+    boolean isTrusted() {
+        return trusted;
+    }
+
     @Override
     public void round(Situation now) {
         roundsApart = isApart(now) ? roundsApart + 1 : 0;
@@ -121,7 +150,7 @@ final class HashCheck implements Duty {
         if (!comparing
                 && 0 <= now.nanos() - dueNanos
                 && 1 < now.members().size()
-                && member.joined().isDone()
+                && now.status().leader() != 0
                 && member.fault().isEmpty()) {
             compare(now);
         }
@@ -132,32 +161,52 @@ final class HashCheck implements Duty {
         var asked = now.members().stream()
                 .filter(each -> each.id() == now.ownId() || (!each.learner() && now.isHealthy(each.id())))
                 .toList();
-        long revision = last == Verdict.UNKNOWN && 0 < sightings
-                ? 0
-                : asked.stream()
-                        .flatMap(each -> Stream.ofNullable(now.reports().get(each.id())))
-                        .mapToLong(RepairReport::revision)
-                        .min()
-                        .orElse(0);
+        long revision = revisionOf(asked, now);
+        var patience = PATIENCE.plusSeconds(now.status().dbSizeBytes() / BYTES_PER_SECOND_MIN);
         var unused = Hashes.ask(
                         asked,
                         revision,
                         (each, at) -> each.id() == now.ownId()
                                 ? member.offload(() -> member.keys().store().hashKv(at))
-                                : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, PATIENCE))
-                .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, now)));
+                                : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, patience))
+                .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, revision, now)));
     }
 
-    private void compared(Hashes hashes, Situation then) {
+    /** Returns the newest revision that a majority has. In a dispute, a member that is behind may know the answer. */
+    private long revisionOf(List<MemberInfo> asked, Situation now) {
+        var revisions = asked.stream()
+                .flatMap(each -> Stream.ofNullable(now.reports().get(each.id())))
+                .map(RepairReport::revision)
+                .sorted()
+                .toList();
+        if (disputedRevision != 0 && revisions.get(0) != triedRevision) {
+            return revisions.get(0);
+        }
+        if (last == Verdict.UNKNOWN && 0 < sightings) {
+            return 0;
+        }
+        return Math.min(now.status().revision(), revisions.get(Math.max(0, revisions.size() - now.quorum())));
+    }
+
+    private void compared(Hashes hashes, long revision, Situation then) {
         var voters = then.voters().stream().map(MemberInfo::id).collect(Collectors.toSet());
         var verdict = judge(hashes, then.ownId(), voters);
         sightings = verdict == last ? sightings + 1 : 1;
         last = verdict;
         comparing = false;
         boolean certain = verdict == Verdict.AGREED || SIGHTINGS <= sightings;
+        if (certain) {
+            var own = hashes.byMember().get(then.ownId());
+            settle(verdict, own == null ? revision : own.hashRevision());
+        }
+        trusted = everCompared && disputedRevision == 0 && !DOUBTS.contains(verdict);
         var took = Duration.ofNanos(context.nanos() - then.nanos());
-        dueNanos = context.nanos() + (certain ? pause(took, then.members().size()) : SECOND_LOOK).toNanos();
-        if (!certain || verdict == Verdict.UNKNOWN) {
+        var pause = disputedRevision == 0 ? pause(took, then.members().size()) : SECOND_LOOK.plus(took).plus(took);
+        dueNanos = context.nanos() + (certain ? pause : SECOND_LOOK).toNanos();
+        if (disputedRevision != 0 && DISPUTE_MAX.toNanos() < context.nanos() - disputedNanos) {
+            raise(0, "at revision " + disputedRevision + ", members have different keys, and no majority says which are right");
+        }
+        if (!certain || verdict == Verdict.DISPUTED || verdict == Verdict.UNKNOWN) {
             return;
         }
         var at = "at revision "
@@ -172,6 +221,22 @@ final class HashCheck implements Duty {
                                 && !then.reports().containsKey(voter.id()))
                         .forEach(voter -> cannotRepairItself(voter, at));
             default -> disarm(hashes.comparableWith(then.ownId()), then);
+        }
+    }
+
+    /** Begins or ends a dispute. An agreement about an older revision does not end it. */
+    private void settle(Verdict verdict, long revision) {
+        everCompared = true;
+        if (revision < disputedRevision) {
+            triedRevision = revision;
+        } else if (verdict == Verdict.AGREED || verdict == Verdict.OTHERS_DIFFER) {
+            disputedRevision = 0;
+        } else if (disputedRevision == 0 && (verdict == Verdict.DISPUTED || verdict == Verdict.SPLIT)) {
+            disputedRevision = revision;
+            disputedNanos = context.nanos();
+            LOG.atError()
+                    .addKeyValue("revision", revision)
+                    .log("this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
         }
     }
 
@@ -205,6 +270,9 @@ final class HashCheck implements Duty {
 
     /** Ends the alarm about this member; and when all voters agree, those about no member that exists. */
     private void disarm(Set<Long> agreeing, Situation then) {
+        if (disputedRevision != 0) {
+            return;
+        }
         boolean all = then.voters().stream().allMatch(voter -> agreeing.contains(voter.id()));
         for (var alarm : member.maintenance().alarms(CORRUPT)) {
             long id = alarm.memberId();

@@ -26,9 +26,12 @@ import org.slf4j.LoggerFactory;
 
 /** Leads an idle member to its start: asks the others, lets the {@link RecoveryPolicy} decide, and takes the step. */
 final class Recovery {
-    static final String REBUILD = "rebuild-store";
-
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+    private static final String REBUILD = "rebuild-store";
+    private static final String SET_ASIDE = "set-aside";
+    private static final String LEAVE = "remove-old-id";
+    private static final String ADD = "add-learner";
+    private static final Set<String> REPLACEMENT = Set.of(SET_ASIDE, LEAVE, ADD);
     private static final Duration ROUND = Duration.ofMillis(200);
 
     /** A proposal or a transfer may be lost. It is repeated after this time. */
@@ -36,12 +39,16 @@ final class Recovery {
 
     private static final Duration REMINDER = Duration.ofSeconds(30);
     private static final Duration AGREEMENT_LASTS = Duration.ofMinutes(10);
-    private static final Duration DISAGREEMENT_LASTS = Duration.ofSeconds(2);
+    private static final Duration DISAGREEMENT_LASTS = Duration.ofSeconds(4);
 
     private final Context context;
     private final IdleMember member;
     private final MembersFile membersFile;
     private final int vainRebuilds;
+
+    /** The member list when this process last ran a member. */
+    private final List<MemberInfo> known;
+
     private final Survey survey;
     private final CompletableFuture<Recovered> recovered = new CompletableFuture<>();
     private final @Nullable Damage damage;
@@ -68,7 +75,8 @@ final class Recovery {
     private String lastLine = "";
     private long lastLineNanos;
 
-    Recovery(Context context, IdleMember member, MembersFile membersFile, int vainRebuilds) {
+    Recovery(Context context, IdleMember member, MembersFile membersFile, List<MemberInfo> known, int vainRebuilds) {
+        this.known = known;
         this.context = context;
         this.member = member;
         this.membersFile = membersFile;
@@ -99,7 +107,7 @@ final class Recovery {
     private void round() {
         var listed = membersFile.read();
         var founders = survey.founders();
-        var unused = survey.ask(listed)
+        var unused = survey.ask(Stream.concat(listed.stream(), known.stream()).toList())
                 .thenCompose(peers -> take(RecoveryPolicy.decide(facts(listed, founders, peers))))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -119,7 +127,8 @@ final class Recovery {
         var self = new Facts.Self(
                 settings.get(Setting.NAME),
                 settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS),
-                settings.get(Setting.INITIAL_CLUSTER_STATE).equals("new"),
+                settings.get(Setting.INITIAL_CLUSTER_STATE).equals("new") && !isBeingReplaced(),
+                known.size() <= 1,
                 membersFile.namesThisMember(listed),
                 settings.get(Setting.MAX_LEARNERS),
                 damage,
@@ -137,10 +146,17 @@ final class Recovery {
         return new Facts(self, progress, founders, survey.calls(), peers, context.now(), survey.waited());
     }
 
+    /** Returns whether an earlier process has ended in the middle of a replacement: there is a cluster. */
+    private boolean isBeingReplaced() {
+        return context.journal().history().stream().anyMatch(event -> REPLACEMENT.contains(event.action()));
+    }
+
     private CompletionStage<?> take(Step step) {
         if (step instanceof Step.Wait wait) {
             // A member that waits gives up its turn: it may wait for one that waits for the turn.
             turn = Facts.Turn.NONE;
+            // Those that have agreed may not be the majority that ends this wait.
+            comparedUntilNanos = Math.min(comparedUntilNanos - context.nanos(), DISAGREEMENT_LASTS.toNanos()) + context.nanos();
             tell(wait.state(), wait.reason());
             remind(wait);
         } else if (step instanceof Step.Refuse refuse) {
@@ -234,12 +250,12 @@ final class Recovery {
         if (hasFiles) {
             var folder = member.setAside(Damage.Part.LOG);
             hasFiles = false;
-            record("set-aside", "moved the data of this member to " + folder);
+            record(SET_ASIDE, "moved the data of this member to " + folder);
         }
         if (step instanceof Step.Leave leave) {
             left = leave.old();
             journal.accept(
-                    "remove-old-id",
+                    LEAVE,
                     "removing member " + Long.toHexString(left.id()) + ", which has forgotten its votes");
             return member.proposeVacancy(
                     through(leave.majority()),
@@ -248,7 +264,7 @@ final class Recovery {
         }
         if (step instanceof Step.Add add) {
             journal.accept(
-                    "add-learner",
+                    ADD,
                     "adding a learner at " + String.join(",", add.learner().peerUrls()));
             return member.proposeLearner(through(add.majority()), add.majority().clusterId(), add.learner());
         }

@@ -78,6 +78,7 @@ final class RecoveryPolicy {
         }
         var founders = facts.founders();
         if (damage != null
+                && facts.self().mayBeAlone()
                 && founders != null
                 && founders.members().size() == 1
                 && facts.calls().isEmpty()) {
@@ -234,16 +235,13 @@ final class RecoveryPolicy {
 
     /** A new member gets a copy of the data. A copy of wrong data would outvote the right one. */
     private Optional<Step> withoutAgreement() {
+        if (facts.progress().agreeing() != null && agreeing().count() < majority.quorum()) {
+            return waiting("no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
+        }
         if (facts.progress().turn() == Facts.Turn.NONE) {
             return Optional.of(new Step.Claim());
         }
-        if (facts.progress().agreeing() == null) {
-            return Optional.of(new Step.Compare(majority));
-        }
-        return majority.quorum() <= agreeing().count()
-                ? Optional.empty()
-                : waiting("no majority of the members has the same hash of its keys: "
-                        + names(majority.healthy().stream()));
+        return facts.progress().agreeing() == null ? Optional.of(new Step.Compare(majority)) : Optional.empty();
     }
 
     private Stream<MemberInfo> agreeing() {

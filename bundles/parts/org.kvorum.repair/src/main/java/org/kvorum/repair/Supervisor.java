@@ -64,6 +64,11 @@ final class Supervisor {
         return reports;
     }
 
+    /** Returns the member list, also after the member has stopped. Any thread. */
+    List<MemberInfo> members() {
+        return member.cluster().members();
+    }
+
     /** Returns the report of this member. Any thread. */
     CompletableFuture<RepairReport> report() {
         var status = member.status();
@@ -107,6 +112,8 @@ final class Supervisor {
                 }
             }
         }
+        // Nobody else calls a vacant address, and the member there may know of no other: it would found a cluster.
+        supervised.vacancies().forEach(this::ask);
         others.keySet().retainAll(known.keySet());
         show(reports, 0, known);
         show(known, 1, reports);

@@ -20,15 +20,16 @@ final class HashCheckTest {
         "aab, 3, OTHERS_DIFFER",
         "abc, 3, SPLIT",
         "ab, 2, SPLIT",
-        "ab., 3, UNKNOWN",
+        "ab., 3, DISPUTED",
         "aBB, 3, UNKNOWN",
         ".aa, 3, UNKNOWN",
         "bbaaa, 5, THIS_DIFFERS",
-        "baa.., 5, UNKNOWN",
+        "baa.., 5, DISPUTED",
+        "aa..., 5, UNKNOWN",
         // The first member is a learner, which is no part of a majority.
         "bbaa, 3, THIS_DIFFERS",
         "aaa, 2, AGREED",
-        "aab., 3, UNKNOWN"
+        "aab., 3, DISPUTED"
     })
     void firstMemberJudges(String letters, int voters, HashCheck.Verdict verdict) {
         var hashes = new TreeMap<Long, KvHash.Value>();

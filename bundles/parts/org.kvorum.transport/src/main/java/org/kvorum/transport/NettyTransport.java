@@ -48,7 +48,7 @@ final class NettyTransport implements Transport, Directory {
         this.local = local;
         this.listener = listener;
         this.service = service;
-        this.client = new HttpPeerClient(local.loop(), local.requests(), () -> {});
+        this.client = new HttpPeerClient(local.loop(), local.requests(), local.headers()::stamp, () -> {});
     }
 
     @Override

@@ -66,7 +66,7 @@ public final class NettyTransportFactory implements TransportFactory {
                 "kvorum-peer-names", broken -> LOG.error("cannot resolve names any more", broken));
         var loop = PeerLoop.start(names, security);
         var requests = new HttpRequests(loop, DIAL_TIMEOUT);
-        return new HttpPeerClient(loop, requests, () -> {
+        return new HttpPeerClient(loop, requests, headers -> {}, () -> {
             loop.run(requests::close);
             loop.close();
             names.close();

@@ -63,7 +63,7 @@ final class PeerPortTest {
         var local = Bytes.of((byte) 8, (byte) 0);
         assertAnswer(wire().post("/raft", local), 400, "error unmarshalling raft message\n");
         var misled = RaftCodec.encode(new Message.Heartbeat(0xc, 0xb, 1, 1, Bytes.EMPTY));
-        assertAnswer(wire().post("/raft", misled), 403, "{\"message\":\"cannot process message to mismatch member\"}");
+        assertAnswer(wire().post("/raft", misled), 412, "{\"message\":\"cannot process message to mismatch member\"}");
         node.full = true;
         assertAnswer(wire().post("/raft", BODY), 500, "error processing raft message\n");
         node.removedIds.add(0xbL);
@@ -121,7 +121,7 @@ final class PeerPortTest {
         assertAnswer(wire().post(path, framed(HEARTBEAT)), 400, "wrong raft message type\n");
         assertAnswer(
                 wire().post(path, framed(snapshot(0xc))),
-                403,
+                412,
                 "{\"message\":\"cannot process message to mismatch member\"}");
         node.removedIds.add(0xbL);
         assertAnswer(

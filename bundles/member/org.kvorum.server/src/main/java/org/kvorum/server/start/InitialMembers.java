@@ -59,7 +59,12 @@ public final class InitialMembers {
         }
         var initial = new InitialMembers(parts, options);
         if (recovered instanceof Recovered.Found found) {
-            return initial.found(found.term());
+            var place = initial.found(found.term());
+            // A lone founder cannot ask anybody whether it has founded this cluster before, which may have grown since.
+            // With an id of its own, a second history never mixes with the first.
+            return initial.cluster.members().size() == 1
+                    ? new Result(place.memberId(), parts.environment().random().nextLong() | 1, place.founding(), List.of())
+                    : place;
         }
         if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
             return initial.join();

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
@@ -42,10 +44,16 @@ public final class HttpPeerClient implements PeerClient {
 
     private final PeerLoop loop;
     private final HttpRequests requests;
+    private final Consumer<HttpHeaders> stamp;
     private final Runnable close;
 
-    /** Creates a client. Its {@link #close} runs the given task. */
-    public HttpPeerClient(PeerLoop loop, HttpRequests requests, Runnable close) {
+    /**
+     * Creates a client. Its {@link #close} runs the given task.
+     *
+     * @param stamp adds the headers that tell who asks for a report
+     */
+    public HttpPeerClient(PeerLoop loop, HttpRequests requests, Consumer<HttpHeaders> stamp, Runnable close) {
+        this.stamp = stamp;
         this.loop = loop;
         this.requests = requests;
         this.close = close;
@@ -161,7 +169,12 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
-        return ask(urls, timeout, () -> get(RepairMessage.PATH), reply -> {
+        Supplier<FullHttpRequest> request = () -> {
+            var get = get(RepairMessage.PATH);
+            stamp.accept(get.headers());
+            return get;
+        };
+        return ask(urls, timeout, request, reply -> {
             if (reply.status() == 404) {
                 return Optional.empty();
             }

@@ -27,6 +27,8 @@ public final class PeerHeaders {
     public static final String CLUSTER_ID_MISMATCH = "cluster ID mismatch";
     /** The refusal of a request for another member. */
     public static final String TO_MISMATCH = "to field mismatch";
+    /** The refusal of a message for another member, such as the one that had this address before. */
+    public static final String WRONG_RECEIVER = "cannot process message to mismatch member";
 
     private final String localId;
     private final String clusterId;
@@ -90,6 +92,11 @@ public final class PeerHeaders {
     public boolean knowsStreams(HttpHeaders response) {
         var theirs = Release.parse(response.get(VERSION));
         return theirs.isPresent() && minCluster.compareTo(theirs.get()) <= 0;
+    }
+
+    /** Returns whether the answer to a message says that its sender was removed from the cluster. */
+    public static boolean saysRemoved(int status, String text) {
+        return status == 403 && !text.contains(WRONG_RECEIVER);
     }
 
     /** Parses the id in a path or header; empty if it is invalid. */

@@ -13,6 +13,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.HttpReply;
+import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -90,7 +91,7 @@ final class Pipeline {
             }
             return;
         }
-        if (reply.status() == 403) {
+        if (PeerHeaders.saysRemoved(reply.status(), reply.text())) {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
                     .addKeyValue("answer", reply.text())

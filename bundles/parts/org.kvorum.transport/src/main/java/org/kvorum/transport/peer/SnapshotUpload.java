@@ -30,6 +30,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.FailedWrites;
+import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -212,7 +213,7 @@ final class SnapshotUpload {
             end(null);
             return;
         }
-        if (status == 403) {
+        if (PeerHeaders.saysRemoved(status, text)) {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
                     .addKeyValue("answer", text)

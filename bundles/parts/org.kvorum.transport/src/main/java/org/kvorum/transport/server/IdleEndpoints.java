@@ -36,13 +36,11 @@ final class IdleEndpoints {
         if (receiver != null && exchange.path().equals("/raft/snapshot")) {
             return receiver.snapshot(exchange);
         }
-        if (exchange.path().equals(RepairMessage.PATH) && exchange.is("GET")) {
-            return new GatheredBody(0, body -> report(exchange), () -> report(exchange));
-        }
-        if (exchange.path().startsWith("/raft/stream/")) {
+        boolean report = exchange.path().equals(RepairMessage.PATH) && exchange.is("GET");
+        if (report || exchange.path().startsWith("/raft/stream/")) {
             callOf(exchange.request().headers()).ifPresent(handler::called);
         }
-        return PeerPort.refuse(exchange);
+        return report ? new GatheredBody(0, body -> report(exchange), () -> report(exchange)) : PeerPort.refuse(exchange);
     }
 
     private void report(Exchange exchange) {
@@ -65,8 +63,8 @@ final class IdleEndpoints {
                 .filter(url -> !url.isEmpty())
                 .limit(URLS_MAX)
                 .toList();
-        return cluster.isPresent() && from.isPresent() && to.isPresent()
-                ? Optional.of(new PeerCall(cluster.get(), from.get(), to.get(), urls))
+        return cluster.isPresent() && from.isPresent()
+                ? Optional.of(new PeerCall(cluster.get(), from.get(), to.orElse(0L), urls))
                 : Optional.empty();
     }
 }

@@ -60,7 +60,9 @@ final class RaftEndpoints {
     FullHttpResponse process(Message message) {
         var refusal = refusal(message);
         if (refusal.isPresent()) {
-            return HttpAnswers.withCluster(HttpAnswers.error(403, refusal.get()), local.headers());
+            // etcd answers 403 in both cases, and a sender of etcd then stops as if it had been removed.
+            int status = refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403;
+            return HttpAnswers.withCluster(HttpAnswers.error(status, refusal.get()), local.headers());
         }
         if (local.handler().process(message)) {
             return HttpAnswers.withCluster(HttpAnswers.noContent(), local.headers());
@@ -76,7 +78,7 @@ final class RaftEndpoints {
         }
         return message.to() == local.options().localId()
                 ? Optional.empty()
-                : Optional.of("cannot process message to mismatch member");
+                : Optional.of(PeerHeaders.WRONG_RECEIVER);
     }
 
     void stream(Exchange exchange) {

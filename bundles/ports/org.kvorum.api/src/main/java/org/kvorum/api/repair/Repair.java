@@ -26,6 +26,12 @@ public interface Repair {
     /** Returns what is known about the repairs in the cluster. Never blocks. */
     RepairStatus status();
 
+    /**
+     * Returns whether the running member may send its data to others: it has compared it with theirs since its start,
+     * and no doubt is left. A copy of wrong data would outvote the right one. Never blocks.
+     */
+    boolean isTrusted();
+
     /** Returns whether {@code --members-file} names this member. Blocks. */
     boolean isWanted();
 }
