@@ -54,7 +54,7 @@ final class OwnRecovery implements Duty {
 
     private void promoteIfDue(Situation now) {
         var member = supervised.member();
-        if (promoting || !isCatchingUp(member) || !member.joined().isDone()) {
+        if (promoting || !isCatchingUp(member) || now.members().stream().noneMatch(each -> each.id() == now.ownId())) {
             return;
         }
         promoting = true;
