@@ -153,12 +153,7 @@ final class SimPeerClient implements PeerClient {
     @Override
     public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
         var report = network.idleAt(urls)
-                .map(idle -> exchange(
-                        idle.machine(),
-                        idle.loop(),
-                        timeout,
-                        () -> report(idle),
-                        loop().orElseThrow()))
+                .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseThrow()))
                 .orElseGet(() -> ask(urls, timeout, target -> target.service().repairReport()));
         return report.whenComplete((answer, failure) -> {
             if (owner != null) {

@@ -11,8 +11,8 @@ import org.kvorum.server.runtime.Watchdog;
 import org.kvorum.server.state.StateFiles;
 
 /**
- * Touches the disk of the database, and looks whether the log and the store are still there. A deleted file that is open
- * goes on working, but nothing in it is durable. One thread.
+ * Touches the disk of the database, and looks whether the log and the store are still there. A deleted file that is
+ * open goes on working, but nothing in it is durable. One thread.
  */
 final class FilesProbe implements Watchdog.Probe {
     private final MemberRuntime runtime;

@@ -201,10 +201,15 @@ final class HashCheck implements Duty {
         }
         trusted = everCompared && disputedRevision == 0 && !DOUBTS.contains(verdict);
         var took = Duration.ofNanos(context.nanos() - then.nanos());
-        var pause = disputedRevision == 0 ? pause(took, then.members().size()) : SECOND_LOOK.plus(took).plus(took);
+        var pause = disputedRevision == 0
+                ? pause(took, then.members().size())
+                : SECOND_LOOK.plus(took).plus(took);
         dueNanos = context.nanos() + (certain ? pause : SECOND_LOOK).toNanos();
         if (disputedRevision != 0 && DISPUTE_MAX.toNanos() < context.nanos() - disputedNanos) {
-            raise(0, "at revision " + disputedRevision + ", members have different keys, and no majority says which are right");
+            raise(
+                    0,
+                    "at revision " + disputedRevision
+                            + ", members have different keys, and no majority says which are right");
         }
         if (!certain || verdict == Verdict.DISPUTED || verdict == Verdict.UNKNOWN) {
             return;
@@ -236,7 +241,8 @@ final class HashCheck implements Duty {
             disputedNanos = context.nanos();
             LOG.atError()
                     .addKeyValue("revision", revision)
-                    .log("this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
+                    .log(
+                            "this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
         }
     }
 

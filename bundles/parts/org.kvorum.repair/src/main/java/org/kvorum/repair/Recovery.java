@@ -156,7 +156,8 @@ final class Recovery {
             // A member that waits gives up its turn: it may wait for one that waits for the turn.
             turn = Facts.Turn.NONE;
             // Those that have agreed may not be the majority that ends this wait.
-            comparedUntilNanos = Math.min(comparedUntilNanos - context.nanos(), DISAGREEMENT_LASTS.toNanos()) + context.nanos();
+            comparedUntilNanos =
+                    Math.min(comparedUntilNanos - context.nanos(), DISAGREEMENT_LASTS.toNanos()) + context.nanos();
             tell(wait.state(), wait.reason());
             remind(wait);
         } else if (step instanceof Step.Refuse refuse) {
@@ -254,9 +255,7 @@ final class Recovery {
         }
         if (step instanceof Step.Leave leave) {
             left = leave.old();
-            journal.accept(
-                    LEAVE,
-                    "removing member " + Long.toHexString(left.id()) + ", which has forgotten its votes");
+            journal.accept(LEAVE, "removing member " + Long.toHexString(left.id()) + ", which has forgotten its votes");
             return member.proposeVacancy(
                     through(leave.majority()),
                     leave.majority().clusterId(),
@@ -264,8 +263,7 @@ final class Recovery {
         }
         if (step instanceof Step.Add add) {
             journal.accept(
-                    ADD,
-                    "adding a learner at " + String.join(",", add.learner().peerUrls()));
+                    ADD, "adding a learner at " + String.join(",", add.learner().peerUrls()));
             return member.proposeLearner(through(add.majority()), add.majority().clusterId(), add.learner());
         }
         var announce = (Step.Announce) step;

@@ -236,7 +236,8 @@ final class RecoveryPolicy {
     /** A new member gets a copy of the data. A copy of wrong data would outvote the right one. */
     private Optional<Step> withoutAgreement() {
         if (facts.progress().agreeing() != null && agreeing().count() < majority.quorum()) {
-            return waiting("no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
+            return waiting(
+                    "no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
         }
         if (facts.progress().turn() == Facts.Turn.NONE) {
             return Optional.of(new Step.Claim());

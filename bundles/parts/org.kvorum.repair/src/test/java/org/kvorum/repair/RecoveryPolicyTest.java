@@ -208,7 +208,16 @@ final class RecoveryPolicyTest {
                 .toList();
         return RecoveryPolicy.decide(new Facts(
                 new Facts.Self(
-                        "m3", urls(3), true, true, wanted, 1, damage, damage == null ? 0 : 3, Streak.NONE, vainRebuilds),
+                        "m3",
+                        urls(3),
+                        true,
+                        true,
+                        wanted,
+                        1,
+                        damage,
+                        damage == null ? 0 : 3,
+                        Streak.NONE,
+                        vainRebuilds),
                 new Facts.Progress(0, Duration.ZERO, turn, agreeing, null, announcedId),
                 new InitialCluster(CLUSTER, List.of(voter(1), voter(2), voter(3))),
                 calls,

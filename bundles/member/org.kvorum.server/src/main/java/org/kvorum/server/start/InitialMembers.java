@@ -63,7 +63,8 @@ public final class InitialMembers {
             // A lone founder cannot ask anybody whether it has founded this cluster before, which may have grown since.
             // With an id of its own, a second history never mixes with the first.
             return initial.cluster.members().size() == 1
-                    ? new Result(place.memberId(), parts.environment().random().nextLong() | 1, place.founding(), List.of())
+                    ? new Result(
+                            place.memberId(), parts.environment().random().nextLong() | 1, place.founding(), List.of())
                     : place;
         }
         if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {

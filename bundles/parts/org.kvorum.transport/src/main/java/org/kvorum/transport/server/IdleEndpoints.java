@@ -40,7 +40,9 @@ final class IdleEndpoints {
         if (report || exchange.path().startsWith("/raft/stream/")) {
             callOf(exchange.request().headers()).ifPresent(handler::called);
         }
-        return report ? new GatheredBody(0, body -> report(exchange), () -> report(exchange)) : PeerPort.refuse(exchange);
+        return report
+                ? new GatheredBody(0, body -> report(exchange), () -> report(exchange))
+                : PeerPort.refuse(exchange);
     }
 
     private void report(Exchange exchange) {

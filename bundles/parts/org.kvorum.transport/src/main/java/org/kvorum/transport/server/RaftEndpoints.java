@@ -76,9 +76,7 @@ final class RaftEndpoints {
         if (local.handler().isRemoved(message.from())) {
             return Optional.of("cannot process message from removed member");
         }
-        return message.to() == local.options().localId()
-                ? Optional.empty()
-                : Optional.of(PeerHeaders.WRONG_RECEIVER);
+        return message.to() == local.options().localId() ? Optional.empty() : Optional.of(PeerHeaders.WRONG_RECEIVER);
     }
 
     void stream(Exchange exchange) {

@@ -11,6 +11,9 @@ public interface IdleHandler {
     /** Returns the report for {@code GET /kvorum/repair}. */
     CompletionStage<RepairReport> report();
 
-    /** Called for each attempt of another member to open a stream, which is refused, and each time that it asks for the report. */
+    /**
+     * Called for each attempt of another member to open a stream, which is refused, and each time that it asks for the
+     * report.
+     */
     void called(PeerCall call);
 }
