@@ -57,7 +57,7 @@ final class AutoRepair implements Repair {
                 defragmentation,
                 alarm,
                 slowLeader);
-        var next = new Supervisor(context, member, duties, upkeep);
+        var next = new Supervisor(context, member, duties, upkeep, check::isConfirmed);
         vainRebuilds.set(0);
         supervisor = next;
         reporter = next::report;

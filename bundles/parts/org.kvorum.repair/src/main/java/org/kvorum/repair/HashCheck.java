@@ -90,6 +90,7 @@ final class HashCheck implements Duty {
     private long triedRevision;
 
     private volatile boolean trusted;
+    private volatile boolean confirmed;
 
     HashCheck(Context context, SupervisedMember supervised) {
         this.context = context;
@@ -130,6 +131,11 @@ final class HashCheck implements Duty {
                 .values()
                 .stream()
                 .anyMatch(count -> now.quorum() <= count);
+    }
+
+    /** See {@link RepairReport#confirmed}. Any thread. */
+    boolean isConfirmed() {
+        return confirmed;
     }
 
     /** See {@link Repair#isTrusted}. Any thread. */
@@ -200,6 +206,7 @@ final class HashCheck implements Duty {
             settle(verdict, own == null ? revision : own.hashRevision());
         }
         trusted = everCompared && disputedRevision == 0 && !DOUBTS.contains(verdict);
+        confirmed = trusted && verdict == Verdict.AGREED;
         var took = Duration.ofNanos(context.nanos() - then.nanos());
         var pause = disputedRevision == 0
                 ? pause(took, then.members().size())

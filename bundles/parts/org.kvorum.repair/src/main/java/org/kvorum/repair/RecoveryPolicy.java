@@ -94,8 +94,11 @@ final class RecoveryPolicy {
             return join();
         }
         if (self.memberId() == listed.id() && self.vainRebuilds() < VAIN_REBUILDS_MAX) {
-            var source =
-                    agreeing().filter(member -> reportOf(member).isPresent()).findFirst();
+            // Only the leader can keep the entries that follow its database until this member asks for them.
+            var source = agreeing()
+                    .filter(member -> reportOf(member).isPresent())
+                    .max(Comparator.comparing(
+                            member -> reportOf(member).orElseThrow().leads()));
             if (source.isPresent()
                     || self.vainRebuilds() == 0
                     || facts.progress().agreeing() == null) {
@@ -242,12 +245,16 @@ final class RecoveryPolicy {
         if (facts.progress().turn() == Facts.Turn.NONE) {
             return Optional.of(new Step.Claim());
         }
-        return facts.progress().agreeing() == null ? Optional.of(new Step.Compare(majority)) : Optional.empty();
+        return agreeing().count() < majority.quorum() ? Optional.of(new Step.Compare(majority)) : Optional.empty();
     }
 
+    /** Returns the members that this one has found to agree, or else those that have found it themselves. */
     private Stream<MemberInfo> agreeing() {
         var ids = facts.progress().agreeing();
-        return majority.healthy().stream().filter(member -> ids != null && ids.contains(member.id()));
+        return majority.healthy().stream()
+                .filter(member -> ids == null
+                        ? reportOf(member).filter(RepairReport::confirmed).isPresent()
+                        : ids.contains(member.id()));
     }
 
     private boolean isHealthy(MemberInfo member) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberFault;
@@ -33,6 +34,7 @@ final class Supervisor {
     private final Member member;
     private final List<Duty> duties;
     private final Supplier<Upkeep> upkeep;
+    private final BooleanSupplier confirmed;
     private final Metrics.Gauge states;
 
     // These fields belong to the loop.
@@ -41,7 +43,13 @@ final class Supervisor {
 
     private volatile Map<Long, RepairReport> reports = Map.of();
 
-    Supervisor(Context context, SupervisedMember supervised, List<Duty> duties, Supplier<Upkeep> upkeep) {
+    Supervisor(
+            Context context,
+            SupervisedMember supervised,
+            List<Duty> duties,
+            Supplier<Upkeep> upkeep,
+            BooleanSupplier confirmed) {
+        this.confirmed = confirmed;
         this.context = context;
         this.supervised = supervised;
         this.member = supervised.member();
@@ -93,6 +101,8 @@ final class Supervisor {
                 blank,
                 status.appliedIndex(),
                 status.revision(),
+                status.leader() == status.memberId(),
+                confirmed.getAsBoolean(),
                 supervised.vacancies(),
                 upkeep.get());
     }

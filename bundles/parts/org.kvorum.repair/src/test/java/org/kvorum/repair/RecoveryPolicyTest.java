@@ -39,6 +39,7 @@ final class RecoveryPolicyTest {
     private @Nullable Damage damage;
     private int vainRebuilds;
     private boolean wanted;
+    private boolean confirmed;
     private Facts.Turn turn = Facts.Turn.HELD;
     private @Nullable Set<Long> agreeing = Set.of(1L, 2L);
     private long announcedId;
@@ -54,6 +55,14 @@ final class RecoveryPolicyTest {
         agreeing = Set.of(1L, 2L);
         assertThat(decide()).isInstanceOfSatisfying(Step.Leave.class, leave -> assertThat(leave.old())
                 .isEqualTo(voter(3)));
+    }
+
+    @Test
+    void membersThatHaveComparedThemselvesAreNotComparedAgain() {
+        turn = Facts.Turn.CLAIMED;
+        agreeing = null;
+        confirmed = true;
+        assertThat(decide()).isInstanceOf(Step.Leave.class);
     }
 
     @Test
@@ -152,7 +161,7 @@ final class RecoveryPolicyTest {
     @Test
     void storeComesFromKvorumThenFromTheLogAndAtLastTheMemberIsReplaced() {
         damage = STORE;
-        assertThat(decide()).isEqualTo(new Step.Fetch(voter(1)));
+        assertThat(decide()).isEqualTo(new Step.Fetch(voter(2)));
         peers.replaceAll((number, peer) -> () -> new Peer(urls(number), null, list(), true));
         assertThat(decide()).isInstanceOf(Step.Replay.class);
         vainRebuilds = 1;
@@ -165,7 +174,7 @@ final class RecoveryPolicyTest {
         peers.clear();
         peers.put(1, () -> idle(1, State.EMPTY));
         assertWaits("waiting for m2 (http://m2)");
-        var blank = new RepairReport(2, State.HEALTHY, "", 5, true, 3, 1, List.of(), Upkeep.NONE);
+        var blank = new RepairReport(2, State.HEALTHY, "", 5, true, 3, 1, false, false, List.of(), Upkeep.NONE);
         peers.put(2, () -> new Peer(urls(2), blank, list(), false));
         assertThat(decide()).isEqualTo(new Step.Convince(5));
     }
@@ -235,7 +244,7 @@ final class RecoveryPolicyTest {
     }
 
     private RepairReport report(long id, State state) {
-        return new RepairReport(id, state, "", 2, false, 100, 50, vacancies, Upkeep.NONE);
+        return new RepairReport(id, state, "", 2, false, 100, 50, id == 2, confirmed, vacancies, Upkeep.NONE);
     }
 
     private PeerClient.MemberList list() {

@@ -63,7 +63,17 @@ final class UpkeepRows {
                 words.contains("resting"));
         long applied = words.contains("behind") ? 50 : 100;
         return new RepairReport(
-                id, named(RepairReport.State.HEALTHY, words), "", 1, false, applied, 1, List.of(), upkeep);
+                id,
+                named(RepairReport.State.HEALTHY, words),
+                "",
+                1,
+                false,
+                applied,
+                1,
+                false,
+                false,
+                List.of(),
+                upkeep);
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

@@ -28,6 +28,8 @@ public final class RepairMessage {
         json.addProperty("blank", report.blank());
         json.addProperty("applied", report.appliedIndex());
         json.addProperty("revision", report.revision());
+        json.addProperty("leads", report.leads());
+        json.addProperty("confirmed", report.confirmed());
         json.add("vacancies", JsonParser.parseString(JsonAnswers.members(report.vacancies())));
         json.addProperty("defragmentation", report.upkeep().defragmentation().name());
         json.addProperty("hasRoom", report.upkeep().hasRoom());
@@ -46,6 +48,8 @@ public final class RepairMessage {
                 json.get("blank").getAsBoolean(),
                 json.get("applied").getAsLong(),
                 json.get("revision").getAsLong(),
+                json.get("leads").getAsBoolean(),
+                json.get("confirmed").getAsBoolean(),
                 HttpPeerClient.readMembers(json.get("vacancies")),
                 new Upkeep(
                         constant(json.get("defragmentation"), Upkeep.Defragmentation.ACTIVE),

@@ -15,7 +15,8 @@ final class UpkeepMessageTest {
     @CsvSource({"WAITING, true, 300, false", "NONE, false, 0, true"})
     void theUpkeepArrivesWithTheReport(Upkeep.Defragmentation step, boolean room, long delay, boolean resting) {
         var upkeep = new Upkeep(step, room, delay, resting);
-        var report = new RepairReport(-1, RepairReport.State.HEALTHY, "", 2, false, 3, 4, List.of(), upkeep);
+        var report =
+                new RepairReport(-1, RepairReport.State.HEALTHY, "", 2, false, 3, 4, true, false, List.of(), upkeep);
         var json = JsonParser.parseString(RepairMessage.write(report)).getAsJsonObject();
         assertThat(RepairMessage.read(json)).isEqualTo(report);
     }

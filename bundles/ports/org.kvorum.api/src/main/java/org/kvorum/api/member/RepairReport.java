@@ -12,6 +12,8 @@ import java.util.List;
  * @param blank whether it has no entry that a leader has made
  * @param appliedIndex its applied index; 0 while it does not run
  * @param revision its revision at about that index
+ * @param leads whether it is the leader
+ * @param confirmed whether a majority had its hash at its last comparison
  * @param vacancies the members that have left to be replaced, and whose address no member has yet
  * @param upkeep its part in defragmentations, alarms and hand-overs
  */
@@ -23,6 +25,8 @@ public record RepairReport(
         boolean blank,
         long appliedIndex,
         long revision,
+        boolean leads,
+        boolean confirmed,
         List<MemberInfo> vacancies,
         Upkeep upkeep) {
     public RepairReport {
@@ -31,7 +35,7 @@ public record RepairReport(
 
     /** Returns the report of a member that does not run. */
     public static RepairReport idle(State state, String detail, boolean blank) {
-        return new RepairReport(0, state, detail, 0, blank, 0, 0, List.of(), Upkeep.NONE);
+        return new RepairReport(0, state, detail, 0, blank, 0, 0, false, false, List.of(), Upkeep.NONE);
     }
 
     /** The states of a member. */
