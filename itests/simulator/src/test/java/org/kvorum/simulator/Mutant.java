@@ -992,7 +992,7 @@ enum Mutant implements Sabotage {
         });
     }
 
-    private static KvStoreFactory stores(Parts parts, Interception.Instead instead) {
+    static KvStoreFactory stores(Parts parts, Interception.Instead instead) {
         return wrap(KvStoreFactory.class, parts.stores(), (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof KvStore store ? wrap(KvStore.class, store, instead) : result;

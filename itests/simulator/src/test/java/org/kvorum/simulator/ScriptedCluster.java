@@ -21,24 +21,29 @@ final class ScriptedCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Simulation simulation;
+    private final SimNetwork network;
+    private final List<String> arguments = new ArrayList<>();
     private final List<Machine> machines = new ArrayList<>();
 
     /** Starts the members, and waits until they serve. A quota of 0 is the default. */
     ScriptedCluster(long seed, int quotaBytes, boolean autoRepair, String... flags) {
-        var scenario = Mixture.faults()
+        this(Mixture.faults()
                 .and(Scenario.AUTO_REPAIR, autoRepair)
                 .and(Scenario.QUOTA_BYTES, quotaBytes)
                 .and(Scenario.SNAPSHOT_COUNT, 10_000)
                 .and(Scenario.SEGMENT_BYTES, 128 << 10)
                 .and(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
-                .of(seed);
-        var run = new Run(scenario, Sabotage.NONE, false);
+                .of(seed), Sabotage.NONE, flags);
+    }
+
+    ScriptedCluster(Scenario scenario, Sabotage sabotage, String... flags) {
+        var run = new Run(scenario, sabotage, false);
         simulation = run.simulation;
         var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
             throw new AssertionError(cause);
         });
-        var network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
-        var arguments = new ArrayList<>(List.of(flags));
+        network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
+        arguments.addAll(List.of(flags));
         arguments.add(
                 "--initial-cluster=m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3)));
         for (int number = 1; number <= 3; number++) {
@@ -53,7 +58,18 @@ final class ScriptedCluster {
         return machines;
     }
 
+    /** Adds a flag for later starts; it overrides an earlier one. */
+    void setFlag(String flag) {
+        arguments.add(flag);
+    }
+
+    void kill(Machine machine) {
+        machine.kill();
+        network.processEnded(machine.name(), false);
+    }
+
     List<Member> members() {
+        machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury()).isEmpty());
         machines.forEach(Machine::hasNewMember);
         return machines.stream().flatMap(machine -> machine.member().stream()).toList();
     }

@@ -17,6 +17,7 @@ import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.transport.net.PeerHeaders;
 
 final class PeerPortTest {
     private static final Message HEARTBEAT = new Message.Heartbeat(0xa, 0xb, 1, 1, Bytes.EMPTY);
@@ -64,6 +65,8 @@ final class PeerPortTest {
         assertAnswer(wire().post("/raft", local), 400, "error unmarshalling raft message\n");
         var misled = RaftCodec.encode(new Message.Heartbeat(0xc, 0xb, 1, 1, Bytes.EMPTY));
         assertAnswer(wire().post("/raft", misled), 412, "{\"message\":\"cannot process message to mismatch member\"}");
+        // etcd gives this answer with 403.
+        assertThat(PeerHeaders.saysRemoved(403, wire().post("/raft", misled).body())).isFalse();
         node.full = true;
         assertAnswer(wire().post("/raft", BODY), 500, "error processing raft message\n");
         node.removedIds.add(0xbL);
