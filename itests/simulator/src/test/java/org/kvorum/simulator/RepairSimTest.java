@@ -62,6 +62,20 @@ final class RepairSimTest {
     }
 
     @Test
+    void learnerThatAppliesOldMemberListsWaitsForItsOwn() {
+        var cluster = new ScriptedCluster(SCENARIO.with(Scenario.SNAPSHOT_COUNT, 10_000), Sabotage.NONE);
+        for (int i = 0; i < 4; i++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "large", 700_000))).isTrue();
+        }
+        var machine = cluster.machines().get(0);
+        long oldId = machine.lastId();
+        empty(cluster, machine);
+        cluster.await(() -> 0 < cluster.members().size() && machine.lastId() != oldId && !machine.lastMembers().isEmpty());
+        machine.stallLoop(Faults.APPLY_LOOP, Duration.ofSeconds(3));
+        cluster.await(() -> cluster.actions("promote") == 1);
+    }
+
+    @Test
     void loneFounderNeverFoundsTheSameClusterTwice() {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE);
         var first = cluster.machines().get(0);

@@ -129,7 +129,10 @@ final class Supervisor {
         show(known, 1, reports);
         reports = known;
         var now = new Situation(context.nanos(), status, members, known, connected);
-        duties.forEach(duty -> duty.round(now));
+        // A new member first applies old lists, which say nothing about the cluster as it is.
+        if (members.stream().anyMatch(each -> each.id() == status.memberId())) {
+            duties.forEach(duty -> duty.round(now));
+        }
     }
 
     /** Does not hold up the round: a member that does not answer must not delay the duties. */
