@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.member.Member;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.server.start.Parts;
@@ -30,13 +29,15 @@ final class RepairSimTest {
         cluster.kill(behind);
         cluster.runFor(Duration.ofSeconds(5));
         for (int i = 0; i < 40; i++) {
-            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), i == 0 ? "account" : "other", 3))).isTrue();
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), i == 0 ? "account" : "other", 3)))
+                    .isTrue();
         }
         // After its restart, it has no log for the member that is behind.
         cluster.kill(wrong);
         assertThat(wrong.start()).isEmpty();
         cluster.runFor(Duration.ofSeconds(5));
-        assertThat(cluster.succeeds(cluster.leader().maintenance().moveLeader(wrong.lastId(), Caller.process()))).isTrue();
+        assertThat(cluster.succeeds(cluster.leader().maintenance().moveLeader(wrong.lastId(), Caller.process())))
+                .isTrue();
 
         assertThat(behind.start()).isEmpty();
         cluster.runFor(Duration.ofMinutes(1));
@@ -65,12 +66,15 @@ final class RepairSimTest {
     void learnerThatAppliesOldMemberListsWaitsForItsOwn() {
         var cluster = new ScriptedCluster(SCENARIO.with(Scenario.SNAPSHOT_COUNT, 10_000), Sabotage.NONE);
         for (int i = 0; i < 4; i++) {
-            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "large", 700_000))).isTrue();
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "large", 700_000)))
+                    .isTrue();
         }
         var machine = cluster.machines().get(0);
         long oldId = machine.lastId();
         empty(cluster, machine);
-        cluster.await(() -> 0 < cluster.members().size() && machine.lastId() != oldId && !machine.lastMembers().isEmpty());
+        cluster.await(() -> 0 < cluster.members().size()
+                && machine.lastId() != oldId
+                && !machine.lastMembers().isEmpty());
         machine.stallLoop(Faults.APPLY_LOOP, Duration.ofSeconds(3));
         cluster.await(() -> cluster.actions("promote") == 1);
     }
@@ -114,9 +118,13 @@ final class RepairSimTest {
             public Parts on(Parts parts, String machine) {
                 return !machine.equals(name)
                         ? parts
-                        : parts.with(Mutant.stores(parts, (method, arguments, call) -> method.equals("put") && arguments[0] instanceof PutRequest put && put.key().equals(KEY)
-                                ? call.with(new PutRequest(KEY, Bytes.utf8("900"), 0, false, false, false))
-                                : call.with(arguments)));
+                        : parts.with(Mutant.stores(
+                                parts,
+                                (method, arguments, call) -> method.equals("put")
+                                                && arguments[0] instanceof PutRequest put
+                                                && put.key().equals(KEY)
+                                        ? call.with(new PutRequest(KEY, Bytes.utf8("900"), 0, false, false, false))
+                                        : call.with(arguments)));
             }
         };
     }

@@ -27,13 +27,16 @@ final class ScriptedCluster {
 
     /** Starts the members, and waits until they serve. A quota of 0 is the default. */
     ScriptedCluster(long seed, int quotaBytes, boolean autoRepair, String... flags) {
-        this(Mixture.faults()
-                .and(Scenario.AUTO_REPAIR, autoRepair)
-                .and(Scenario.QUOTA_BYTES, quotaBytes)
-                .and(Scenario.SNAPSHOT_COUNT, 10_000)
-                .and(Scenario.SEGMENT_BYTES, 128 << 10)
-                .and(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
-                .of(seed), Sabotage.NONE, flags);
+        this(
+                Mixture.faults()
+                        .and(Scenario.AUTO_REPAIR, autoRepair)
+                        .and(Scenario.QUOTA_BYTES, quotaBytes)
+                        .and(Scenario.SNAPSHOT_COUNT, 10_000)
+                        .and(Scenario.SEGMENT_BYTES, 128 << 10)
+                        .and(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
+                        .of(seed),
+                Sabotage.NONE,
+                flags);
     }
 
     ScriptedCluster(Scenario scenario, Sabotage sabotage, String... flags) {
@@ -69,7 +72,8 @@ final class ScriptedCluster {
     }
 
     List<Member> members() {
-        machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury()).isEmpty());
+        machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury())
+                .isEmpty());
         machines.forEach(Machine::hasNewMember);
         return machines.stream().flatMap(machine -> machine.member().stream()).toList();
     }

@@ -66,7 +66,8 @@ final class PeerPortTest {
         var misled = RaftCodec.encode(new Message.Heartbeat(0xc, 0xb, 1, 1, Bytes.EMPTY));
         assertAnswer(wire().post("/raft", misled), 412, "{\"message\":\"cannot process message to mismatch member\"}");
         // etcd gives this answer with 403.
-        assertThat(PeerHeaders.saysRemoved(403, wire().post("/raft", misled).body())).isFalse();
+        assertThat(PeerHeaders.saysRemoved(403, wire().post("/raft", misled).body()))
+                .isFalse();
         node.full = true;
         assertAnswer(wire().post("/raft", BODY), 500, "error processing raft message\n");
         node.removedIds.add(0xbL);
