@@ -120,6 +120,9 @@ class DecodersTest {
             "LeaderKey",
             "LeaderMessage",
             "NameLeaseValue",
+            // a request without fields, and an answer of Kvorum that has no protobuf type: InspectionTest
+            "InspectionService",
+            "InspectionCodec",
             // as parts of other messages, or by tests of their own in this class
             "AuthCommand",
             "Compare",
