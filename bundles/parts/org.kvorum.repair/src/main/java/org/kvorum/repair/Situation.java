@@ -10,7 +10,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 
 /**
- * What a running member knows about its cluster at one moment.
+ * The cluster at one moment, as a running member knows it.
  *
  * @param nanos the monotonic time
  * @param status its own state

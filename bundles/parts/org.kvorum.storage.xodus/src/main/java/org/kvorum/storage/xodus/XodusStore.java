@@ -94,7 +94,7 @@ final class XodusStore implements Store {
     }
 
     /**
-     * Xodus reads only through its cache, so the cache is emptied at the start of a bucket. Whatever is in it later has
+     * Xodus reads only through its cache, so the cache is emptied at the start of a bucket. Any page in it later on has
      * been read from the files, or written, since then.
      */
     @Override

@@ -2,7 +2,7 @@
 package org.kvorum.api.member;
 
 /**
- * What a member has lost.
+ * The data that a member has lost.
  *
  * @param finding the damage and its place, for operators
  */

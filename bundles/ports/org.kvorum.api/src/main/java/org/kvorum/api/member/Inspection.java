@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.kvorum.bytes.Bytes;
 
 /**
- * What a member of Kvorum tells about itself in addition to its status: the response of {@link Method#INSPECT}. The
+ * The facts that a member of Kvorum tells in addition to its own status: the response of {@link Method#INSPECT}. The
  * member needs no majority for it.
  *
  * @param time its clock, in whole milliseconds
@@ -32,7 +32,7 @@ public record Inspection(
     }
 
     /**
-     * What a member knows about repairs.
+     * The repairs, as a member knows them.
      *
      * @param enabled whether it has {@code --auto-repair}
      * @param learnersMax its {@code --max-learners}

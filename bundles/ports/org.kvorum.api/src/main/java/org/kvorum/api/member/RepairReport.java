@@ -4,7 +4,7 @@ package org.kvorum.api.member;
 import java.util.List;
 
 /**
- * What a member with {@code --auto-repair} tells the others about itself.
+ * The state that a member with {@code --auto-repair} reports to the others.
  *
  * @param memberId its id; 0 while it has none
  * @param detail a sentence for operators: what is wrong, or what it waits for; empty while it is healthy

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a running member knows about the repairs in its cluster.
+ * The repairs in a cluster, as a running member knows them.
  *
  * @param enabled whether it has {@code --auto-repair}; otherwise it knows nothing
  * @param reports the last reports by the id in the member list, its own included. Members of etcd, members without the

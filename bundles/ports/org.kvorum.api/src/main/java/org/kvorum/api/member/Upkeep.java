@@ -2,7 +2,7 @@
 package org.kvorum.api.member;
 
 /**
- * What the others must know to share the routine work with a running member.
+ * The facts that the others need to share the routine work with a running member.
  *
  * @param defragmentation how far its automatic defragmentation is
  * @param hasRoom whether it has the alarm {@code NOSPACE}, but enough room again

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.kvorum.api.kv.KvHash;
 
 /**
- * What is known about a cluster.
+ * The known facts about a cluster.
  *
  * @param observations the latest one of each endpoint that has answered
  * @param failures why the other endpoints have not, by endpoint

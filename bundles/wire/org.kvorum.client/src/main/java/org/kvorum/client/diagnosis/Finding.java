@@ -21,7 +21,7 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         NOTE
     }
 
-    /** What a finding is about. */
+    /** The subject of a finding. */
     public enum Topic {
         /** The majority, and the leader. */
         QUORUM,
@@ -47,7 +47,7 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         VERSION,
         /** The room for data. */
         SPACE,
-        /** What could not be checked. */
+        /** A check could not be made. */
         ACCESS
     }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What the metrics of a member say.
+ * The facts in the metrics of a member.
  *
  * @param syncTime the time that the slowest hundredth of the syncs of its log exceeds; empty if there were too few
  * @param roundTrips the time that half of the round trips to a member exceed, by id

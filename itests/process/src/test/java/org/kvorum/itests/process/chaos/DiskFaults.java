@@ -16,7 +16,7 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
  * one member is damaged at a time. One thread.
  */
 final class DiskFaults {
-    /** What members need for these faults. */
+    /** The flags that members need for these faults. */
     static final List<String> FLAGS = List.of("--auto-repair", "--scrub-interval", "2s");
 
     /** A member holds further repairs of one kind back, for a time that doubles. So then another one gets the fault. */

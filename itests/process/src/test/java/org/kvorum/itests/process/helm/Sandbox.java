@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a container runtime does for a pod. The process gets exactly the arguments, variables and mounts of the pod, its
+ * Runs a pod, as a container runtime does. The process gets exactly the arguments, variables and mounts of the pod, its
  * user without capabilities, a read-only root with the layout of the image, and a network interface of its own.
  */
 final class Sandbox {
