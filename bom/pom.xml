@@ -211,11 +211,6 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
-        <artifactId>org.kvorum.repair</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.proto</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -227,6 +222,11 @@
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.repair</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
