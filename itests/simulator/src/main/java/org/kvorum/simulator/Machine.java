@@ -47,6 +47,7 @@ import org.kvorum.policy.FilePolicyFactory;
 import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
+import org.kvorum.server.start.PartList;
 import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltEngine;
@@ -568,7 +569,8 @@ final class Machine {
                 new BboltFormat(),
                 metrics,
                 StorageEngines.of(bbolt, memory),
-                () -> null);
+                () -> null,
+                new PartList(List.of(environment)));
         return run.sabotage.on(parts, name);
     }
 

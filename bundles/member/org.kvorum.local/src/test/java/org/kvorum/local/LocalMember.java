@@ -18,6 +18,7 @@ import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.mvcc.MvccStoreFactory;
 import org.kvorum.policy.FilePolicyFactory;
 import org.kvorum.server.RunningMember;
+import org.kvorum.server.start.PartList;
 import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltFormat;
@@ -63,7 +64,8 @@ final class LocalMember implements AutoCloseable {
                 new BboltFormat(),
                 metrics,
                 StorageEngines.of(engine),
-                () -> null);
+                () -> null,
+                new PartList(List.of(environment)));
         var broken = new CompletableFuture<Void>();
         var started = RunningMember.start(parts, new MemberSettings(settings), broken::completeExceptionally);
         member = started;

@@ -4,10 +4,13 @@ package org.kvorum.server;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Backup;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.cluster.ClusterVersions;
@@ -31,7 +34,8 @@ record ApplyEffects(
         ReadIndexes readIndexes,
         Peers peers,
         WatchHub hub,
-        ClusterVersions clusterVersions)
+        ClusterVersions clusterVersions,
+        @Nullable Backup backup)
         implements Applier.Effects {
     /** A removed member stops only after this delay, so that the others learn of the removal. */
     private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
@@ -51,6 +55,13 @@ record ApplyEffects(
         consensus.applied(index);
         readIndexes.applied();
         persistence.applied(index, term, bytes);
+    }
+
+    @Override
+    public void entryApplied(Entry entry) {
+        if (backup != null) {
+            backup.applied(entry, state.store().writtenRevision());
+        }
     }
 
     @Override

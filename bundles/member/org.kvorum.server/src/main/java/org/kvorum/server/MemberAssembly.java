@@ -3,8 +3,12 @@ package org.kvorum.server;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.ErrorCode;
@@ -15,7 +19,9 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.Repair;
+import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.command.Command;
 import org.kvorum.raft.Message;
@@ -27,6 +33,7 @@ import org.kvorum.server.cluster.LivingMembers;
 import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
+import org.kvorum.server.offline.Offline;
 import org.kvorum.server.repair.Supervised;
 import org.kvorum.server.request.ClusterRequests;
 import org.kvorum.server.request.DiagnosticRequests;
@@ -53,6 +60,7 @@ import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.start.Repairing;
 import org.kvorum.server.start.TrackingEnvironment;
+import org.kvorum.server.state.DatabaseImages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +78,7 @@ final class MemberAssembly {
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
     private final @Nullable Repair repair;
+    private final @Nullable Backup backup;
     private @Nullable EventLoop repairLoop;
 
     final MemberRuntime runtime;
@@ -112,6 +121,7 @@ final class MemberAssembly {
         var listener = resources.track(parts.listen(options));
         var loops = Loops.of(resources, listener, lifecycle::fail);
         runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
+        backup = options.get(Setting.BACKUP_TO).isEmpty() ? null : resources.track(openBackup(parts, options));
         data = new Bootstrap(parts, resources, runtime).open(repairing == null ? null : repairing.recovered());
 
         state = new StateAssembly(runtime, parts, data, resources);
@@ -156,6 +166,12 @@ final class MemberAssembly {
                         runtime.failPoints()),
                 new PeerRequests(
                         runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
+    }
+
+    private static Backup openBackup(Parts parts, ServerSettings options) {
+        return parts.source()
+                .part(BackupFactory.class)
+                .open(options.config(), parts.source(), new Offline(parts), parts.metrics());
     }
 
     private LeaseExpiry newLeaseExpiry() {
@@ -233,7 +249,8 @@ final class MemberAssembly {
                         raft.consensus,
                         state.policy,
                         state.space,
-                        repair));
+                        repair,
+                        backup));
     }
 
     private Applier newApplier(Writes writes) {
@@ -247,7 +264,8 @@ final class MemberAssembly {
                 raft.readIndexes,
                 raft.peers,
                 state.hub,
-                cluster.versions);
+                cluster.versions,
+                backup);
         return new Applier(
                 runtime.loops().apply(),
                 data.backend(),
@@ -263,8 +281,13 @@ final class MemberAssembly {
                 runtime.tracer());
     }
 
+    /** Returns whether the data of this member may be copied to others. */
+    private boolean isTrusted() {
+        return repair == null || repair.isTrusted();
+    }
+
     private void sendSnapshot(Message.InstallSnapshot message) {
-        if (repair == null || repair.isTrusted()) {
+        if (isTrusted()) {
             storage.snapshotSender.send(message);
         } else {
             raft.consensus.reportSnapshot(message.to(), false);
@@ -298,6 +321,9 @@ final class MemberAssembly {
             repair.supervise(new Supervised(
                     member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
         }
+        if (backup != null) {
+            startBackup(backup, member);
+        }
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();
         state.space.start();
@@ -307,6 +333,31 @@ final class MemberAssembly {
         startWatchdog();
         storage.startScrub();
         return cluster.start();
+    }
+
+    /** Gives the backup the applied entries that the log still has: a crash may have kept them from the target. */
+    private void startBackup(Backup started, Member member) {
+        var log = data.log();
+        long applied = raft.applied.get();
+        if (log.firstIndex() <= applied && applied <= log.lastIndex()) {
+            for (var entry : log.entries(log.firstIndex(), applied + 1, Long.MAX_VALUE)) {
+                long revision = entry.index() == applied ? state.machine.store().revision() : 0;
+                started.applied(runtime.options().skippedEntries().asApplied(entry), revision);
+            }
+        }
+        started.start(new BackedUp(member, this::isTrusted, storage.databaseImages));
+    }
+
+    private record BackedUp(Member member, BooleanSupplier compared, DatabaseImages images) implements BackupSource {
+        @Override
+        public boolean isTrusted() {
+            return member.fault().isEmpty() && compared.getAsBoolean();
+        }
+
+        @Override
+        public CompletableFuture<SnapshotImage> image(Runnable atThatMoment) {
+            return images.take(atThatMoment).thenApply(DatabaseImages.Image::image);
+        }
     }
 
     /** Starts to watch all loops and both disks. */
@@ -345,6 +396,7 @@ final class MemberAssembly {
                         raft.logWriter::flush,
                         loops.log(),
                         loops.apply(),
+                        () -> Optional.ofNullable(backup).ifPresent(Backup::close),
                         storage.persistence.engineSwitch()::close,
                         storage.persistence.installer()::close,
                         state.hub,

@@ -81,6 +81,7 @@ public final class RealParts {
                 new BboltFormat(),
                 metrics,
                 () -> engines,
-                () -> null);
+                () -> null,
+                new PartList(List.of(environment)));
     }
 }

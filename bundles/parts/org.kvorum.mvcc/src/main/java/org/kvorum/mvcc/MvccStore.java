@@ -122,6 +122,11 @@ final class MvccStore implements KvStore {
     }
 
     @Override
+    public long writtenRevision() {
+        return writer.revision();
+    }
+
+    @Override
     public long revision() {
         return published.revision();
     }

@@ -92,6 +92,11 @@ final class FakeStore implements KvStore {
     }
 
     @Override
+    public long writtenRevision() {
+        return revision();
+    }
+
+    @Override
     public long revision() {
         return revisions.size() - 1L;
     }

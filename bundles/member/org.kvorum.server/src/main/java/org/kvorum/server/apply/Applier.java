@@ -71,6 +71,9 @@ public final class Applier {
          */
         void applied(long index, long term, long bytes);
 
+        /** Called after each entry, before it is visible. An entry that was skipped comes without its data. */
+        void entryApplied(Entry entry);
+
         /** Called when the first entry of a leader's term is applied. */
         void termBegun(long index, long term);
 
@@ -237,6 +240,7 @@ public final class Applier {
         } else {
             applyConfChange(entry);
         }
+        effects.entryApplied(skipped.asApplied(entry));
         lastTerm = entry.term();
         lastIndex = entry.index();
         bytes += entry.data().length();

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Backup;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Method;
@@ -37,7 +39,8 @@ public record DiagnosticRequests(
         ConsensusLoop consensus,
         Policy policy,
         SpaceWatch spaceWatch,
-        @Nullable Repair repair)
+        @Nullable Repair repair,
+        @Nullable Backup continuousBackup)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
@@ -71,6 +74,11 @@ public record DiagnosticRequests(
     @Override
     public RepairStatus repairs() {
         return repair == null ? RepairStatus.DISABLED : repair.status();
+    }
+
+    @Override
+    public BackupStatus backup() {
+        return continuousBackup == null ? BackupStatus.OFF : continuousBackup.status();
     }
 
     @Override

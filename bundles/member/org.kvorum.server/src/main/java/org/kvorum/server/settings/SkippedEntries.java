@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 
 /** Committed entries of the log that the operator has told the member not to apply. */
 public record SkippedEntries(List<Interval> intervals) {
@@ -47,6 +50,13 @@ public record SkippedEntries(List<Interval> intervals) {
                                 + " when this member became the leader; do not list later entries, because new writes of clients would be skipped");
             }
         }
+    }
+
+    /** Returns the entry, but without its data if it is a command that is skipped. */
+    public Entry asApplied(Entry entry) {
+        return entry.type() == EntryType.NORMAL && contains(entry.index())
+                ? new Entry(entry.term(), entry.index(), entry.type(), Bytes.EMPTY)
+                : entry;
     }
 
     public boolean contains(long index) {

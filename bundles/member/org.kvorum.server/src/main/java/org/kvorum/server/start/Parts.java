@@ -44,6 +44,7 @@ import org.kvorum.server.settings.ServerSettings;
  * @param engines all installed storage engines; the data may be in another one than the configured one, or move there
  *     later
  * @param tracer returns the tracer; {@code null} while there is none
+ * @param source has the parts that only some members need: the backup and its targets
  */
 public record Parts(
         Environment environment,
@@ -60,7 +61,8 @@ public record Parts(
         SnapshotFormat databases,
         Metrics metrics,
         StorageEngines engines,
-        Supplier<@Nullable Tracer> tracer) {
+        Supplier<@Nullable Tracer> tracer,
+        PartSource source) {
     /** Takes the factories from a source, and lets them record the metrics of this member. */
     public static Parts of(
             PartSource source,
@@ -84,7 +86,8 @@ public record Parts(
                 source.part(SnapshotFormat.class),
                 metrics,
                 engines,
-                tracer);
+                tracer,
+                source);
     }
 
     /**
@@ -117,6 +120,7 @@ public record Parts(
                 part instanceof SnapshotFormat other ? other : databases,
                 part instanceof Metrics other ? other : metrics,
                 part instanceof StorageEngines other ? other : engines,
-                tracer);
+                tracer,
+                source);
     }
 }

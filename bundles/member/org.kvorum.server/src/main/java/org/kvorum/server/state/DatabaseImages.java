@@ -27,9 +27,15 @@ public record DatabaseImages(StateLoops loops, Backend backend, Membership membe
 
     /** Creates an image of the state at the moment when the apply loop runs the request; any thread. */
     public CompletableFuture<Image> take() {
+        return take(() -> {});
+    }
+
+    /** Like {@link #take()}, and runs a task on the apply loop at that moment. */
+    public CompletableFuture<Image> take(Runnable atThatMoment) {
         var taken = new CompletableFuture<Image>();
         loops.apply().execute(() -> {
             // Read all of this on the apply loop, so that the index, the members and the records are consistent.
+            atThatMoment.run();
             var confState = membership.confState();
             var legacyStore = membership.legacyStore();
             var view = backend.view();

@@ -26,6 +26,9 @@ public interface KvStore extends AutoCloseable {
     /** Returns the published revision; 1 for a store that was never written to. */
     long revision();
 
+    /** Returns the revision of the last write, even if it is not published yet. Apply loop only. */
+    long writtenRevision();
+
     /** Returns the compact revision, -1 if never compacted. */
     long compactRevision();
 

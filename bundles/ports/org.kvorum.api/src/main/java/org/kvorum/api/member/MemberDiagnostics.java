@@ -33,6 +33,9 @@ public interface MemberDiagnostics {
     /** Returns what this member knows about the repairs in the cluster. */
     RepairStatus repairs();
 
+    /** Returns what this member knows about the continuous backup. Cheap. */
+    BackupStatus backup();
+
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();
 

@@ -472,6 +472,42 @@ public final class Setting<T> {
             "",
             "With --auto-repair: a file with the members that the cluster should have, in the form of"
                     + " --initial-cluster. Listed members join by themselves; others are removed when they have stopped.");
+    public static final Setting<String> BACKUP_TO = text(
+            KVORUM,
+            "backup-to",
+            "",
+            "Back up all the time to this place, such as file:///mnt/backup or s3://bucket/prefix; none if empty.");
+    public static final Setting<Duration> BACKUP_LOG_INTERVAL = duration(
+            KVORUM, "backup-log-interval", ofSeconds(1), "Longest time from a write until it is in the backup.");
+    public static final Setting<Duration> BACKUP_IMAGE_INTERVAL = duration(
+            KVORUM, "backup-image-interval", ofHours(1), "Time between two images of the database, while it changes.");
+    public static final Setting<Long> BACKUP_IMAGE_LOG_BYTES = count(
+            KVORUM,
+            "backup-image-log-bytes",
+            256L << 20,
+            "A new image is also due when the log since the last one is larger than this, and than the database.");
+    public static final Setting<List<String>> BACKUP_RECIPIENTS = list(
+            KVORUM, "backup-recipients", "", "Encrypt the backup to these public keys of age (age1...); not if empty.");
+    public static final Setting<String> BACKUP_IDENTITY_FILE = text(
+            KVORUM,
+            "backup-identity-file",
+            "",
+            "A file with a private key of age, so that the member can read its encrypted backup: to verify it, to"
+                    + " undo, and to restore itself.");
+    public static final Setting<Duration> BACKUP_RETENTION_LOG = duration(
+            KVORUM, "backup-retention-log", ofHours(24), "How far back every moment can be restored; 0 for ever.");
+    public static final Setting<Duration> BACKUP_RETENTION_AGE = duration(
+            KVORUM,
+            "backup-retention-age",
+            ofHours(720),
+            "How long older images are kept: one a day for a week, then one a week; 0 for ever.");
+    public static final Setting<Long> BACKUP_RETENTION_COUNT =
+            count(KVORUM, "backup-retention-count", 3, "How many of the newest images are kept, whatever their age.");
+    public static final Setting<Duration> BACKUP_VERIFY_INTERVAL = duration(
+            KVORUM,
+            "backup-verify-interval",
+            Duration.ZERO,
+            "Time between two trial restores of the backup by a member, such as 24h; 0 for none.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
             KVORUM,
             "max-cluster-version",

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.backup;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.snapshot.SnapshotImage;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** A running member, with the means that its backup needs and clients do not have. Thread-safe; nothing blocks. */
+@ProviderType
+public interface BackupSource {
+    /** Returns the member. */
+    Member member();
+
+    /** Returns whether the member's data may be copied: no damage is known, and no doubt. */
+    boolean isTrusted();
+
+    /**
+     * Returns an image of the database; the caller must close it.
+     *
+     * @param atThatMoment runs on the apply loop, when the state is exactly that of the image
+     */
+    CompletableFuture<SnapshotImage> image(Runnable atThatMoment);
+}

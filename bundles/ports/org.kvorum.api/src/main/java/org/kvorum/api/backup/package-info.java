@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The continuous backup ({@code --backup-to}), and the restore of any moment from it. Implemented by
+ * {@code org.kvorum.backup}; the member implements {@link org.kvorum.api.backup.BackupSource}.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.api.backup;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

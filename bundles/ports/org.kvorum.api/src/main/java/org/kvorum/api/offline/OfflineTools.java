@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.offline;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.kvorum.api.member.MemberSettings;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Opens and creates the files of members that do not run. Thread-safe; every call blocks. */
+@ProviderType
+public interface OfflineTools {
+    /**
+     * Opens a database file in etcd's format, without the digest of a snapshot, as a state machine. The file is changed
+     * in place. Creates no thread that outlives the result, and no other file that remains.
+     *
+     * @throws IOException if the file cannot be read, is damaged, or its index does not fit in the free heap
+     */
+    OfflineState open(Path database) throws IOException;
+
+    /**
+     * Makes the data directory of a member of a new cluster, as {@code etcdutl snapshot restore} does. After a crash,
+     * the directory has no log, or is complete.
+     *
+     * @param database a database file without a digest, on the file system of the data directory. It is moved there
+     * @param member its name, directories, peer URLs, initial cluster and token
+     * @param bumpRevision how much to add to the revision; if not 0, all history before is marked as compacted
+     * @throws IOException if the member has data already, or a file cannot be written
+     */
+    void restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
+}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Work on the files of a member that does not run. Implemented by {@code org.kvorum.server}; used by {@code kvorumutl},
+ * and to restore a backup. Every call blocks.
+ */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.api.offline;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
