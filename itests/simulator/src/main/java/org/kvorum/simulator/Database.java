@@ -49,6 +49,10 @@ final class Database {
         this.numbers = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
     }
 
+    byte[] content() {
+        return content.clone();
+    }
+
     private int meta() {
         return numbers.getLong(64) < numbers.getLong(PAGE_BYTES + 64) ? PAGE_BYTES : 0;
     }

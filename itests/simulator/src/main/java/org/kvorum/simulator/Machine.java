@@ -47,6 +47,7 @@ import org.kvorum.policy.FilePolicyFactory;
 import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
+import org.kvorum.server.offline.Offline;
 import org.kvorum.server.start.PartList;
 import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
@@ -137,6 +138,13 @@ final class Machine {
         files().forEach((path, content) -> forced.environment.disk().setContent(path, content.toByteArray()));
         forced.forcing = true;
         return forced;
+    }
+
+    /** Makes the data directory from a backup. Its log begins at index 1, but does not hold the history of the data. */
+    void restore(Database backup) throws IOException {
+        var file = Path.of("/data/backup.db");
+        environment.disk().setContent(file, backup.content());
+        new Offline(parts()).restore(file, settings(), 0);
     }
 
     String name() {

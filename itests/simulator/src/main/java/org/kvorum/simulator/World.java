@@ -30,7 +30,6 @@ import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
-import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.SimEnvironment;
@@ -283,14 +282,8 @@ final class World {
         trace.count("restores");
         var heir = new World(run, generation + 1);
         heir.addFounders("restored");
-        var cluster = new BackendMembershipFactory().initial(founders(), "restored");
         for (var machine : heir.machines) {
-            Restore.write(
-                    machine.environment().disk(),
-                    source.database(),
-                    cluster,
-                    machine.name(),
-                    scenario.get(Scenario.SEGMENT_BYTES));
+            machine.restore(source.database());
         }
         heir.inherit(this, source.revision());
         return heir;

@@ -12,10 +12,12 @@ import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.server.offline.Offline;
 import org.kvorum.server.start.Parts;
 
 /** Starts members without OSGi. */
@@ -41,6 +43,14 @@ public final class PlainMembers implements MemberFactory {
                 discovery,
                 () -> source.part(RepairFactory.class),
                 failure);
+    }
+
+    @Override
+    public OfflineTools offline(PartSource source) {
+        StorageEngines engines = () -> source.parts(StorageEngine.class);
+        var engine = named(
+                "storage engine", Setting.STORAGE_ENGINE, MemberSettings.DEFAULTS, engines.all(), StorageEngine::name);
+        return new Offline(Parts.of(source, engine, engines, Metrics.none(), () -> null));
     }
 
     /** Returns the part that a setting selects by its name. */

@@ -11,15 +11,10 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.server.apply.Alarms;
-import org.kvorum.server.apply.CommandExecution;
 import org.kvorum.server.apply.CommandExecutor;
-import org.kvorum.server.apply.CorruptGuard;
 import org.kvorum.server.apply.MeteredExecutor;
 import org.kvorum.server.apply.Quota;
-import org.kvorum.server.apply.QuotaGuard;
 import org.kvorum.server.apply.RequestTimes;
-import org.kvorum.server.apply.SpaceGuard;
-import org.kvorum.server.auth.AuthGuard;
 import org.kvorum.server.auth.Permissions;
 import org.kvorum.server.lease.LeaseClock;
 import org.kvorum.server.runtime.MemberRuntime;
@@ -97,13 +92,9 @@ final class StateAssembly {
                 + (backend.durable() ? 0 : backend.diskBytes());
     }
 
-    /** Returns the chain of guards for committed commands, with the executor at its end. */
+    /** Returns the executor of committed commands, which also times them. */
     CommandExecutor commandChain(Persistence persistence, Runnable raiseSpaceAlarm) {
-        var alarms = machine.alarms();
-        var execution = new CommandExecution(
-                machine.store(), machine.lessor(), alarms, machine.membership(), machine.auth(), hub::accessChanged);
-        var permitted = new AuthGuard(permissions, new QuotaGuard(quota, raiseSpaceAlarm, execution));
-        var guarded = new CorruptGuard(alarms, new SpaceGuard(alarms, permitted));
+        var guarded = machine.commandChain(permissions, quota, raiseSpaceAlarm, hub::accessChanged);
         return new MeteredExecutor(
                 (envelope, index, wanted) -> {
                     persistence.beforeApplying(envelope.command());

@@ -27,6 +27,7 @@ import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.telemetry.Sample;
 import org.kvorum.command.CompactionRequest;
@@ -123,6 +124,11 @@ class ScrubTest {
 
     /** Flips a bit in the first file that arrives. */
     private record DamagingFormat(SnapshotFormat format, AtomicInteger files) implements SnapshotFormat {
+        @Override
+        public Store open(Disk disk, Path file, long cacheBytesMax) throws IOException {
+            return format.open(disk, file, cacheBytesMax);
+        }
+
         @Override
         public SnapshotImage image(StoreView view, List<Bucket> buckets) {
             return format.image(view, buckets);

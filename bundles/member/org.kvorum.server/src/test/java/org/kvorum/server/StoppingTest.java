@@ -25,11 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvOptions;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.wal.DamagedLogException;
@@ -306,8 +310,16 @@ final class StoppingTest {
         var engine = new CountingEngine().allow();
         var logs = new AtomicInteger();
         try (var cluster = new LocalCluster(directory)) {
-            KvStoreFactory broken = (backend, lessor, options, loop) -> {
-                throw new AssertionError("broken");
+            KvStoreFactory broken = new KvStoreFactory() {
+                @Override
+                public KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop loop) {
+                    throw new AssertionError("broken");
+                }
+
+                @Override
+                public void bumpRevision(Backend backend, long amount) {
+                    throw new UnsupportedOperationException();
+                }
             };
             cluster.with(parts -> with(
                     parts, engine, new ChangedWals(parts.wals(), wal -> counted(wal, logs)), broken, parts.watches()));

@@ -8,7 +8,9 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.bytes.Bytes;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens {@link MvccStore}s. */
@@ -39,5 +41,19 @@ public final class MvccStoreFactory implements KvStoreFactory {
     @Override
     public KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop backgroundLoop) {
         return new MvccStore(backend, leases, options, backgroundLoop, series, PAIRS_BYTES_MAX, failPoints);
+    }
+
+    @Override
+    public void bumpRevision(Backend backend, long amount) {
+        long revision;
+        try (var view = backend.view()) {
+            revision = Restorer.revision(view);
+        }
+        if (amount <= 0 || Long.MAX_VALUE - revision <= amount) {
+            throw new IllegalArgumentException("cannot raise the revision " + revision + " by " + amount);
+        }
+        var bumped = RevisionKey.start(revision + amount);
+        backend.put(Bucket.KEY, bumped, Bytes.EMPTY);
+        backend.put(Bucket.META, Restorer.SCHEDULED_COMPACTION, bumped);
     }
 }

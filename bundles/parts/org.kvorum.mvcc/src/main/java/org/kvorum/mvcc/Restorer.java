@@ -87,6 +87,20 @@ final class Restorer {
         return new Restored(restorer.tree, revision, scheduled, finished, restorer.attached);
     }
 
+    /** Returns the revision that {@link #restore} would find, by a binary search among the records. */
+    static long revision(StoreView view) {
+        long newest = 0;
+        for (long bit = 1L << 62; bit != 0; bit >>= 1) {
+            try (var cursor = view.cursor(Bucket.KEY, RevisionKey.start(newest | bit), Bytes.EMPTY)) {
+                newest |= cursor.next() ? bit : 0;
+            }
+        }
+        long compacted = Math.max(
+                revision(view.get(Bucket.META, SCHEDULED_COMPACTION)),
+                revision(view.get(Bucket.META, FINISHED_COMPACTION)));
+        return Math.max(1, Math.max(newest, compacted));
+    }
+
     private static long revision(@Nullable Bytes stored) {
         return stored == null ? -1 : RevisionKey.main(stored);
     }

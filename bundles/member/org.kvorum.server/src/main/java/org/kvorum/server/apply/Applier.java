@@ -223,7 +223,8 @@ public final class Applier {
         });
     }
 
-    private void applyEntry(Entry entry) {
+    /** Applies one entry now, but does not {@link #publish} it. Apply loop, and only for an applier without a queue. */
+    public void applyEntry(Entry entry) {
         assert loop.inLoop();
         if (entry.index() <= lastIndex) {
             return;
@@ -313,7 +314,8 @@ public final class Applier {
         }
     }
 
-    private void publish() {
+    /** Makes the applied entries visible, and answers their requests. Apply loop. */
+    public void publish() {
         store.publish();
         compactIndexSoon();
         appliedIndex.set(lastIndex);

@@ -3,20 +3,42 @@ package org.kvorum.server.offline;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.storage.Store;
 import org.kvorum.server.start.Parts;
 
 /** The tools for files of members that do not run, made of the parts of a running one. */
 public record Offline(Parts parts) implements OfflineTools {
     @Override
     public OfflineState open(Path database) throws IOException {
-        throw new IOException("this version cannot open " + database);
+        var disk = parts.environment().disk();
+        var store = openStore(parts, database);
+        try {
+            return new Replay(parts, store, database.toString(), () -> sync(disk, database));
+        } catch (RuntimeException e) {
+            throw new IOException("cannot open the database " + database + ": " + e.getMessage(), e);
+        }
     }
 
     @Override
     public void restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
-        throw new IOException("this version cannot restore " + database);
+        new NewMember(parts, member).restore(database, bumpRevision);
+    }
+
+    /** Opens a database with a small cache, which fits beside those of a running member. */
+    static Store openStore(Parts parts, Path database) throws IOException {
+        var environment = parts.environment();
+        return parts.databases()
+                .open(environment.disk(), database, environment.memory().part(Share.RECORD_CACHE));
+    }
+
+    static void sync(Disk disk, Path path) throws IOException {
+        try (var file = disk.openForWriting(path)) {
+            file.sync();
+        }
     }
 }

@@ -89,7 +89,7 @@ public final class BboltEngine implements StorageEngine {
         }
     }
 
-    private static Store openLocked(Disk disk, Path path, StoreOptions options) throws IOException {
+    static Store openLocked(Disk disk, Path path, StoreOptions options) throws IOException {
         var lock = disk.lock(path);
         @Nullable DiskFile file = null;
         @Nullable Store store = null;

@@ -2,6 +2,7 @@
 package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.env.Disk;
@@ -9,6 +10,8 @@ import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -38,5 +41,13 @@ public final class BboltFormat implements SnapshotFormat {
             new TreeReader(PageFile.open(source, file), batches::add).read();
             return batches.finish();
         }
+    }
+
+    @Override
+    public Store open(Disk disk, Path file, long cacheBytesMax) throws IOException {
+        if (!disk.exists(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        return BboltEngine.openLocked(disk, file, new StoreOptions(file, cacheBytesMax, false));
     }
 }

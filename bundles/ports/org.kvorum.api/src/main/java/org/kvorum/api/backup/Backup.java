@@ -27,8 +27,8 @@ public interface Backup extends AutoCloseable {
     BackupStatus status();
 
     /**
-     * Reads keys as they were at a moment. Restores that moment in a scratch folder first, and keeps it for some minutes,
-     * for further calls. Checks no permission.
+     * Reads keys as they were at a moment. Restores that moment in a scratch folder first, and keeps it for some
+     * minutes, for further calls. Checks no permission.
      *
      * @param request its revision is ignored
      * @return the rows, whose revision is that of the moment. Fails with {@link BackupException}, also while too many
@@ -37,8 +37,8 @@ public interface Backup extends AutoCloseable {
     CompletableFuture<RangeResult.Rows> range(Moment moment, RangeRequest request);
 
     /**
-     * Writes the last entries if that is quick, and stops. Call it after the apply loop has stopped, and before the store
-     * is closed. Blocks.
+     * Writes the last entries if that is quick, and stops. Call it after the apply loop has stopped, and before the
+     * store is closed. Blocks.
      */
     @Override
     void close();

@@ -22,4 +22,12 @@ public interface KvStoreFactory {
      * @param backgroundLoop runs the slices of compactions; may block; the caller owns it and closes it after the store
      */
     KvStore open(Backend backend, KvStore.LeaseBook leases, KvOptions options, EventLoop backgroundLoop);
+
+    /**
+     * Raises the revision in a backend on which no store is open, and schedules a compaction of all history before it.
+     * Writes the same records as {@code etcdutl snapshot restore --bump-revision --mark-compacted}.
+     *
+     * @throws IllegalArgumentException if the amount is not positive, or the revision would overflow
+     */
+    void bumpRevision(Backend backend, long amount);
 }

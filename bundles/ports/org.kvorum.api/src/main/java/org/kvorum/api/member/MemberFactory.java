@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.function.Consumer;
 import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.offline.OfflineTools;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Starts members where there is no framework. Several members in one process are independent. Thread-safe. */
@@ -18,4 +19,11 @@ public interface MemberFactory {
      * @return the member. Close it even if it could not start; its future has the reason
      */
     StartedMember start(MemberSettings settings, PartSource parts, Consumer<Throwable> failure);
+
+    /**
+     * Returns the tools for the files of members that do not run.
+     *
+     * @param parts as for a member
+     */
+    OfflineTools offline(PartSource parts);
 }

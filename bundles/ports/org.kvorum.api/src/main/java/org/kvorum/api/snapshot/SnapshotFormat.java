@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -41,4 +42,13 @@ public interface SnapshotFormat {
      * @throws IOException if it cannot be read
      */
     long read(Disk disk, Path file, BatchConsumer consumer) throws IOException;
+
+    /**
+     * Checks a file, locks it, and opens it as a store that changes it in place. The store never syncs the file.
+     *
+     * @param cacheBytesMax the maximum memory for its cache
+     * @throws SnapshotException if the file is damaged or has another format
+     * @throws IOException if it is missing or locked, or cannot be read
+     */
+    Store open(Disk disk, Path file, long cacheBytesMax) throws IOException;
 }

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.offline;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.List;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.wal.WalOptions;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.Founding;
+import org.kvorum.raft.HardState;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Identity;
+import org.kvorum.server.start.InitialMembers;
+import org.kvorum.server.start.Parts;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineStores;
+
+/** Makes the data directory of a founder from a database, with the same files as etcdutl. */
+final class NewMember {
+    /** The folder in which the log is written, inside that of the log. It is the sign of an unfinished restore. */
+    private static final String IN_MAKING = "restore.tmp";
+
+    private final Parts parts;
+    private final Disk disk;
+    private final ServerSettings options;
+    private final InitialCluster cluster;
+    private final Path making;
+
+    /**
+     * Checks the settings and the directory, and changes nothing.
+     *
+     * @throws IOException if the member has data, or is not one of the founders
+     */
+    NewMember(Parts parts, MemberSettings member) throws IOException {
+        this.parts = parts;
+        this.disk = parts.environment().disk();
+        this.options = new ServerSettings(member);
+        this.making = options.wal().walDirectory().resolve(IN_MAKING);
+        try {
+            this.cluster = InitialMembers.founders(parts, options);
+        } catch (StartException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        boolean hasStore =
+                new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
+        if (parts.wals().exists(disk, options.wal()) || (hasStore && !disk.exists(making))) {
+            throw new IOException("the data directory " + options.dataDirectory() + " has data already");
+        }
+    }
+
+    /** The log gets its name last: with it, but without its snapshot, a leader would send new members no data. */
+    void restore(Path database, long bumpRevision) throws IOException {
+        var changes = cluster.members().stream()
+                .map(parts.memberships()::bootstrapChange)
+                .toList();
+        var founding = Founding.of(changes);
+        var snapshot = rewrite(database, changes, founding.hardState(), bumpRevision);
+        Offline.sync(disk, database);
+        writeLog(founding, snapshot);
+        disk.rename(database, EngineStores.databaseOfEtcd(options.ownDirectory()));
+        syncWithParents(options.snapDirectory());
+        var log = options.wal().walDirectory();
+        for (var name : disk.list(making)) {
+            if (name.endsWith(".wal")) {
+                disk.rename(making.resolve(name), log.resolve(name));
+            }
+        }
+        disk.syncDirectory(log);
+        EngineStores.deleteWhole(disk, making);
+        disk.syncDirectory(log);
+    }
+
+    /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
+    private Snapshot rewrite(Path database, List<ConfChange> founders, HardState start, long bumpRevision)
+            throws IOException {
+        try (var backend = Replay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
+            try (var view = backend.view()) {
+                deleteAll(backend, view, Bucket.MEMBERS);
+                deleteAll(backend, view, Bucket.MEMBERS_REMOVED);
+            }
+            var membership = parts.memberships().open(backend, 0);
+            founders.forEach(membership::apply);
+            if (bumpRevision != 0) {
+                parts.stores().bumpRevision(backend, bumpRevision);
+            }
+            backend.applied(start.commit(), start.term());
+            return new Snapshot(start.commit(), start.term(), membership.confState(), membership.legacyStore());
+        } catch (StorageException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void deleteAll(Backend backend, StoreView view, Bucket bucket) {
+        try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                backend.delete(bucket, cursor.key().compact());
+            }
+        }
+    }
+
+    private void writeLog(Founding founding, Snapshot snapshot) throws IOException {
+        for (var name : disk.list(making)) {
+            disk.delete(making.resolve(name));
+        }
+        disk.createDirectories(options.snapDirectory());
+        var own = cluster.members().stream()
+                .filter(member -> member.name().equals(options.name()))
+                .findFirst()
+                .orElseThrow();
+        var identity = new Identity(own.id(), cluster.clusterId()).encode();
+        var place =
+                new WalOptions(making, options.snapDirectory(), options.wal().segmentBytes(), 0, 0, true);
+        try (var wal = parts.wals().create(disk, place, identity, founding.entries(), founding.hardState())) {
+            wal.saveSnapshot(snapshot);
+        }
+        syncWithParents(options.wal().walDirectory());
+    }
+
+    private void syncWithParents(Path directory) throws IOException {
+        for (var each = directory.toAbsolutePath(); each != null; each = each.getParent()) {
+            try {
+                disk.syncDirectory(each);
+            } catch (AccessDeniedException e) {
+                // This process cannot have created anything there, nor above.
+                return;
+            }
+        }
+    }
+}
