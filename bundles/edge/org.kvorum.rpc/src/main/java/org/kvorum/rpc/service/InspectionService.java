@@ -49,7 +49,8 @@ public final class InspectionService extends MemberService {
                         index,
                         member.cluster().members(),
                         repairs(),
-                        space)
+                        space,
+                        member.diagnostics().backup())
                 .encode());
     }
 

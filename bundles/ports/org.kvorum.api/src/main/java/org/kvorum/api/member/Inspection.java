@@ -17,6 +17,7 @@ import org.kvorum.bytes.Bytes;
  * @param members the members as applied there
  * @param repairs what it knows about repairs
  * @param space its room; without prefixes unless the caller may see all keys
+ * @param backup what it knows about the backup; times are in whole milliseconds
  */
 public record Inspection(
         Instant time,
@@ -25,7 +26,8 @@ public record Inspection(
         long lastIndex,
         List<MemberInfo> members,
         Repairs repairs,
-        SpaceStatus space) {
+        SpaceStatus space,
+        BackupStatus backup) {
     /** Copies the list. */
     public Inspection {
         members = List.copyOf(members);

@@ -7,7 +7,9 @@ import static org.kvorum.bytes.WireReader.findMessageOrEmpty;
 import static org.kvorum.bytes.WireReader.findNumber;
 import static org.kvorum.bytes.WireReader.findText;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.bytes.Bytes;
@@ -23,6 +25,7 @@ import org.kvorum.bytes.WireWriter;
  * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail}, 4 history {1 ms, 2 action, 3 reason},
  *            5 vacancies, as members}
  * 7 space {1 forecasts {1 limit, 2 free bytes, 3 seconds}, 2 prefixes {1 prefix, 2 bytes, 3 bytes of history}}
+ * 8 backup {1 target, 2 timeline, 3 writing, 4 lag in ms, 5 last image in ms, 6 last proof in ms, 7 problems}
  * </pre>
  */
 final class InspectionCodec {
@@ -42,6 +45,7 @@ final class InspectionCodec {
         inspection.members().forEach(member -> out.message(5, body -> write(body, member)));
         return out.message(6, body -> write(body, inspection.repairs()))
                 .message(7, body -> write(body, inspection.space()))
+                .message(8, body -> write(body, inspection.backup()))
                 .toBytes();
     }
 
@@ -80,6 +84,16 @@ final class InspectionCodec {
         }
     }
 
+    private static void write(WireWriter out, BackupStatus backup) {
+        out.string(1, backup.target())
+                .string(2, backup.timeline())
+                .bool(3, backup.writing())
+                .varint(4, backup.lag().toMillis())
+                .varint(5, backup.lastImage().map(Instant::toEpochMilli).orElse(0L))
+                .varint(6, backup.lastProof().map(Instant::toEpochMilli).orElse(0L));
+        backup.problems().forEach(problem -> out.bytesPresent(7, Bytes.utf8(problem)));
+    }
+
     static Inspection decode(Bytes in) {
         return new Inspection(
                 Instant.ofEpochMilli(findNumber(1, in)),
@@ -88,7 +102,8 @@ final class InspectionCodec {
                 findNumber(4, in),
                 all(5, in).map(InspectionCodec::member).toList(),
                 repairs(findMessageOrEmpty(6, in)),
-                space(findMessageOrEmpty(7, in)));
+                space(findMessageOrEmpty(7, in)),
+                backup(findMessageOrEmpty(8, in)));
     }
 
     private static MemberInfo member(Bytes in) {
@@ -120,6 +135,21 @@ final class InspectionCodec {
         var prefixes =
                 all(2, in).map(size -> new PrefixSize(findBytes(1, size), findNumber(2, size), findNumber(3, size)));
         return new SpaceStatus(forecasts.toList(), prefixes.toList());
+    }
+
+    private static BackupStatus backup(Bytes in) {
+        return new BackupStatus(
+                findText(1, in),
+                findText(2, in),
+                findNumber(3, in) != 0,
+                Duration.ofMillis(findNumber(4, in)),
+                time(findNumber(5, in)),
+                time(findNumber(6, in)),
+                all(7, in).map(Bytes::toStringUtf8).toList());
+    }
+
+    private static Optional<Instant> time(long millis) {
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
     private static <E extends Enum<E>> Stream<E> named(E[] constants, String name) {

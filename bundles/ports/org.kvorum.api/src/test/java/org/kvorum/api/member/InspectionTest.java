@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,22 @@ final class InspectionTest {
                         List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays"))),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
-                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))));
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                new BackupStatus(
+                        "s3://bucket",
+                        "line",
+                        true,
+                        Duration.ofMillis(1_500),
+                        Optional.of(Instant.ofEpochMilli(1_000)),
+                        Optional.of(Instant.ofEpochMilli(500)),
+                        List.of("one", "two")));
 
         assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
+    }
+
+    @Test
+    void anEarlierVersionHasNoBackup() {
+        assertThat(Inspection.decode(Bytes.EMPTY).backup()).isEqualTo(BackupStatus.OFF);
     }
 
     @Test

@@ -11,7 +11,8 @@ import org.kvorum.api.member.RepairEvent;
  * The judgement of a cluster.
  *
  * @param verdict in one word
- * @param summary the verdict in one sentence, and a second one about the failures that the cluster tolerates
+ * @param summary the verdict in one sentence, a second one about the failures that the cluster tolerates, and a third
+ *     one if it has a backup that works
  * @param failuresTolerated how many more voters may fail while a majority works
  * @param members in the order of their names
  * @param findings the most urgent first
@@ -47,12 +48,14 @@ public record Diagnosis(
     public static Diagnosis of(Facts facts) {
         var roster = Roster.of(facts);
         var survivor = roster.majorityLost() ? Survivor.of(roster) : Optional.<Survivor>empty();
+        var backup = BackupChecks.of(roster);
         var findings = Stream.of(
                         QuorumChecks.of(facts, roster, survivor),
                         MemberChecks.of(facts, roster),
                         MembershipChecks.of(roster),
                         HostChecks.of(roster),
                         SpaceChecks.of(roster),
+                        backup.findings(),
                         AccessChecks.of(facts, roster))
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(Finding::severity))
@@ -61,7 +64,8 @@ public record Diagnosis(
         int tolerated = roster.majorityWorks() ? Math.max(0, roster.working() - roster.quorum()) : 0;
         return new Diagnosis(
                 verdict,
-                summary(verdict, roster, tolerated),
+                summary(verdict, roster, tolerated)
+                        + backup.summary().map(sentence -> " " + sentence).orElse(""),
                 tolerated,
                 roster.members(),
                 findings,

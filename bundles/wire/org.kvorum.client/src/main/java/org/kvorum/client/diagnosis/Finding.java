@@ -47,6 +47,8 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         VERSION,
         /** The room for data. */
         SPACE,
+        /** The continuous backup. */
+        BACKUP,
         /** A check could not be made. */
         ACCESS
     }

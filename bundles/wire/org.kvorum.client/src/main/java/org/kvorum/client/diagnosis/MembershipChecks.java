@@ -33,7 +33,10 @@ final class MembershipChecks {
         var checks = new MembershipChecks(roster);
         if (!roster.members().isEmpty()) {
             checks.strangers();
-            checks.size();
+            if (checks.areVotersKnown()) {
+                checks.size();
+            }
+            checks.learners();
             checks.versions();
             checks.autoRepair();
         }
@@ -79,6 +82,9 @@ final class MembershipChecks {
                     voters + " voters tolerate no more failures than " + (voters - 1) + ".",
                     "Add a member, or remove one."));
         }
+    }
+
+    private void learners() {
         for (var learner : idleLearners()) {
             if (learner.works()) {
                 findings.add(new Finding(
@@ -89,6 +95,11 @@ final class MembershipChecks {
                         "To let it vote, run 'member promote " + Long.toHexString(learner.id()) + "'."));
             }
         }
+    }
+
+    /** A learner that is down may be in the middle of a repair, and then votes when it is back. */
+    private boolean areVotersKnown() {
+        return idleLearners().stream().noneMatch(learner -> learner.condition() == Condition.DOWN);
     }
 
     private int votersAfterRepairs() {
@@ -164,12 +175,14 @@ final class MembershipChecks {
 
     private void obstacles(long learnersMax) {
         if (votersAfterRepairs() < VOTERS_FOR_REPAIR) {
-            findings.add(new Finding(
-                    NOTE,
-                    Topic.REPAIR,
-                    "",
-                    "--auto-repair cannot repair damaged data: that needs a majority without the damaged member.",
-                    "Run at least three voters."));
+            if (areVotersKnown()) {
+                findings.add(new Finding(
+                        NOTE,
+                        Topic.REPAIR,
+                        "",
+                        "--auto-repair cannot repair damaged data: that needs a majority without the damaged member.",
+                        "Run at least three voters."));
+            }
         } else if (idleLearners().size() >= learnersMax) {
             findings.add(new Finding(
                     WARNING,

@@ -50,14 +50,15 @@ final class SpaceChecks {
         for (var seen : roster.observations()) {
             var name = roster.name(seen.id());
             var space = seen.inspection().map(Inspection::space).orElse(SpaceStatus.UNKNOWN);
-            shortage(name, seen.status(), space)
+            shortage(name, seen.status(), space, alarmed.isEmpty())
                     .or(() -> unused(name, seen.status()))
                     .ifPresent(findings::add);
         }
         return findings;
     }
 
-    private static Optional<Finding> shortage(String name, MemberStatus status, SpaceStatus space) {
+    /** Under the alarm, nothing is {@code growing}; a forecast still tells which limit was reached. */
+    private static Optional<Finding> shortage(String name, MemberStatus status, SpaceStatus space, boolean growing) {
         var problems = new StringJoiner(" ");
         var limits = EnumSet.noneOf(Limit.class);
         if (status.quotaBytes() > 0 && status.dbSizeBytes() >= QUOTA_SHARE_MAX * status.quotaBytes()) {
@@ -71,7 +72,7 @@ final class SpaceChecks {
             boolean cramped = forecast.limit() == Limit.DISK && forecast.freeBytes() < status.dbSizeInUseBytes();
             if (cramped || forecast.secondsUntilFull() < FORECAST_WARNING.toSeconds()) {
                 limits.add(forecast.limit());
-                problems.add(sentence(forecast));
+                problems.add(sentence(forecast, growing));
             }
         }
         if (limits.isEmpty()) {
@@ -89,15 +90,18 @@ final class SpaceChecks {
                 (mostlyUnused(status) ? "Run 'defrag' on it" : SHRINK) + "; or " + more + "."));
     }
 
-    private static String sentence(SpaceStatus.Forecast forecast) {
+    private static String sentence(SpaceStatus.Forecast forecast, boolean growing) {
         var limit = "Its " + forecast.limit().label();
         if (forecast.freeBytes() == 0) {
             return limit + " is full.";
         }
         var left = limit + " has " + HumanSize.of(forecast.freeBytes()) + " left";
-        return forecast.fills()
-                ? left + ", and will be full in " + Phrases.time(Duration.ofSeconds(forecast.secondsUntilFull())) + "."
-                : left + ".";
+        if (!growing || !forecast.fills()) {
+            return left + ".";
+        }
+        var time = Duration.ofSeconds(forecast.secondsUntilFull());
+        return left + ", and will be full " + (time.toMinutes() == 0 ? "within a minute" : "in " + Phrases.time(time))
+                + ".";
     }
 
     private static String largest(List<PrefixSize> prefixes) {

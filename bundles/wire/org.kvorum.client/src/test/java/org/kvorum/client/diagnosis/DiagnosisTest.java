@@ -184,6 +184,11 @@ final class DiagnosisTest {
                         "DEGRADED 1; WARNING REPAIR; NOTE MEMBERSHIP m4",
                         "--max-learners=1"),
                 row(
+                        "the learner of a repair is down",
+                        three().with(3, m -> m.learner = true).down(3),
+                        "DEGRADED 0; WARNING MEMBER m3",
+                        "Start it"),
+                row(
                         "the learner of a repair",
                         three().with(3, m -> m.learner = true).reported(3, State.REPAIRING),
                         "DEGRADED 0; WARNING REPAIR m3",
@@ -283,14 +288,74 @@ final class DiagnosisTest {
                         "DEGRADED 1; WARNING SPACE m2",
                         "full in 5 hours. The largest prefixes: \"/events/\" (900 kB, of which 800 kB history)"),
                 row(
+                        "full at once",
+                        three().with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "will be full within a minute."),
+                row(
+                        "nothing grows under the alarm",
+                        three().alarm(2, 1).with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
+                        "UNAVAILABLE 1; CRITICAL SPACE; WARNING SPACE m2",
+                        "kB left. The largest"),
+                row(
                         "no room for a copy",
                         three().with(2, m -> m.space = forecast(Limit.DISK, 5_000, Forecast.NEVER)),
                         "DEGRADED 1; WARNING SPACE m2",
                         "enlarge its disk"));
     }
 
+    private static Scene backedUp() {
+        return three().all(m -> m.target = "s3://a").with(1, m -> m.writing = true);
+    }
+
+    static Stream<Arguments> backup() {
+        return Stream.of(
+                row("backed up", backedUp(), "HEALTHY 1", "backup to s3://a works: its last image is 10 minutes old."),
+                row(
+                        "the newest proof counts",
+                        backedUp()
+                                .all(m -> m.proofAge = Optional.of(Duration.ofDays(9)))
+                                .with(2, m -> m.proofAge = Optional.of(Duration.ofHours(3))),
+                        "HEALTHY 1",
+                        "it was verified 3 hours ago"),
+                row(
+                        "an old proof",
+                        backedUp().all(m -> m.proofAge = Optional.of(Duration.ofDays(9))),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "needs 2. A member has last verified the backup 9 days ago"),
+                row(
+                        "the target is away for all",
+                        backedUp().all(m -> m.backupProblems = List.of("no route to the target")),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "the log of m1, m2, m3"),
+                row(
+                        "a proof has failed",
+                        backedUp().with(2, m -> m.backupProblems = List.of("the proof has failed")),
+                        "DEGRADED 1; WARNING BACKUP m2",
+                        "problem: the proof has failed."),
+                row(
+                        "the writer is behind",
+                        backedUp().with(1, m -> m.lag = Duration.ofMinutes(3)),
+                        "DEGRADED 1; WARNING BACKUP m1",
+                        "the last 3 minutes"),
+                row("an old look of another", backedUp().with(2, m -> m.lag = Duration.ofMinutes(3)), "HEALTHY 1", ""),
+                row("the writer changes", backedUp().all(m -> m.writing = false), "HEALTHY 1", ""),
+                row(
+                        "nobody writes",
+                        backedUp().all(m -> m.writing = false).all(m -> m.lag = Duration.ofSeconds(20)),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "No member that answers writes"),
+                row(
+                        "two targets",
+                        backedUp().with(3, m -> m.target = "s3://b"),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "m3 has s3://b"),
+                row("one lacks the flag", backedUp().with(3, m -> m.target = ""), "HEALTHY 1; NOTE BACKUP", "on m3"),
+                row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a works"));
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"members", "dataAndRepairs", "hostsAndMembership", "space"})
+    @MethodSource({"members", "dataAndRepairs", "hostsAndMembership", "space", "backup"})
     void findsExactlyThis(Scene scene, String expected, String words) {
         var diagnosis = scene.diagnosis();
 

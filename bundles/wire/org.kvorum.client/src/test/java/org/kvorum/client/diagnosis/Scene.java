@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
@@ -57,6 +58,11 @@ final class Scene {
         Duration certificate = Duration.ofDays(90);
         SpaceStatus space = SpaceStatus.UNKNOWN;
         List<RepairEvent> history = List.of();
+        String target = "";
+        boolean writing;
+        Duration lag = Duration.ZERO;
+        Optional<Duration> proofAge = Optional.empty();
+        List<String> backupProblems = List.of();
         final Set<Long> unreached = new HashSet<>();
     }
 
@@ -156,7 +162,15 @@ final class Scene {
                 actor.lastIndex,
                 members,
                 new Inspection.Repairs(actor.autoRepair, 1, reports, vacancies, actor.history),
-                actor.space);
+                actor.space,
+                new BackupStatus(
+                        actor.target,
+                        "",
+                        actor.writing,
+                        actor.lag,
+                        Optional.of(Instant.EPOCH.minusSeconds(600)),
+                        actor.proofAge.map(Instant.EPOCH::minus),
+                        actor.backupProblems));
         return new Observation(
                 url(id),
                 new MemberStatus(

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.diagnosis;
+
+import static org.kvorum.client.diagnosis.Finding.Severity.NOTE;
+import static org.kvorum.client.diagnosis.Finding.Severity.WARNING;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.client.diagnosis.Finding.Topic;
+
+/**
+ * Finds what is wrong with the continuous backup. A cluster without one gets no finding.
+ *
+ * @param members those with {@code --backup-to}
+ * @param others the names of the members of Kvorum without it
+ */
+record BackupChecks(List<Told> members, List<String> others) {
+    private static final Duration LAG_MAX = Duration.ofMinutes(1);
+
+    /** After a change of the leader, nobody writes for a moment. */
+    private static final Duration LAG_WITHOUT_WRITER_MAX = Duration.ofSeconds(15);
+
+    /** Enough for a weekly proof. */
+    private static final Duration PROOF_AGE_MAX = Duration.ofDays(8);
+
+    /**
+     * The answer of one member.
+     *
+     * @param time its clock
+     */
+    record Told(String name, Instant time, BackupStatus status) {}
+
+    static BackupChecks of(Roster roster) {
+        var members = new ArrayList<Told>();
+        var others = new ArrayList<String>();
+        for (var seen : roster.observations()) {
+            seen.inspection().ifPresent(inspection -> {
+                if (inspection.backup().target().isEmpty()) {
+                    others.add(roster.name(seen.id()));
+                } else {
+                    members.add(new Told(roster.name(seen.id()), inspection.time(), inspection.backup()));
+                }
+            });
+        }
+        return new BackupChecks(members, others);
+    }
+
+    List<Finding> findings() {
+        return Stream.of(problems(), lag().stream(), proof().stream(), targets().stream(), missingFlag().stream())
+                .flatMap(found -> found)
+                .toList();
+    }
+
+    /** Returns one sentence about a backup that has an image and needs no attention. */
+    Optional<String> summary() {
+        if (findings().stream().anyMatch(finding -> finding.severity() != NOTE)) {
+            return Optional.empty();
+        }
+        var verified = age(BackupStatus::lastProof)
+                .map(age -> ", and it was verified " + Phrases.time(age) + " ago")
+                .orElse("");
+        return age(BackupStatus::lastImage)
+                .map(age -> "The backup to " + members.get(0).status().target() + " works: its last image is "
+                        + Phrases.time(age) + " old" + verified + ".");
+    }
+
+    /** A problem that several members have is named once. */
+    private Stream<Finding> problems() {
+        var names = new LinkedHashMap<String, List<String>>();
+        for (var member : members) {
+            for (var problem : member.status().problems()) {
+                names.computeIfAbsent(problem, any -> new ArrayList<>()).add(member.name());
+            }
+        }
+        return names.entrySet().stream()
+                .map(entry -> new Finding(
+                        WARNING,
+                        Topic.BACKUP,
+                        entry.getValue().size() == 1 ? entry.getValue().get(0) : "",
+                        Phrases.because("The backup has a problem", entry.getKey()),
+                        "Check the target, the rights to it, and the log of " + String.join(", ", entry.getValue())
+                                + ". 'kvorumutl backup list' shows which moments can be restored."));
+    }
+
+    /** A member that stands by looks into the target only now and then, so the lag of a writer counts first. */
+    private Optional<Finding> lag() {
+        var writers =
+                members.stream().filter(member -> member.status().writing()).toList();
+        boolean written = !writers.isEmpty();
+        return (written ? writers : members)
+                .stream()
+                        .map(member -> member.status().lag())
+                        .max(Comparator.naturalOrder())
+                        .filter(lag -> lag.compareTo(written ? LAG_MAX : LAG_WITHOUT_WRITER_MAX) > 0)
+                        .map(lag -> new Finding(
+                                WARNING,
+                                Topic.BACKUP,
+                                written ? writers.get(0).name() : "",
+                                (written ? "The backup" : "No member that answers writes the backup, which")
+                                        + " lacks the writes of the last " + Phrases.time(lag) + ".",
+                                "Check the target, and the logs of the members. Until the backup has caught up, keep"
+                                        + " a copy by 'snapshot save'."));
+    }
+
+    private Optional<Finding> proof() {
+        return age(BackupStatus::lastProof)
+                .filter(age -> age.compareTo(PROOF_AGE_MAX) > 0)
+                .map(age -> new Finding(
+                        WARNING,
+                        Topic.BACKUP,
+                        "",
+                        "A member has last verified the backup " + Phrases.time(age) + " ago.",
+                        "Run 'kvorumutl backup verify'. Check --backup-verify-interval and --backup-identity-file."));
+    }
+
+    private Optional<Finding> targets() {
+        if (members.stream().map(member -> member.status().target()).distinct().count() < 2) {
+            return Optional.empty();
+        }
+        var list = members.stream()
+                .map(member -> member.name() + " has " + member.status().target())
+                .collect(Collectors.joining(", "));
+        return Optional.of(new Finding(
+                WARNING,
+                Topic.BACKUP,
+                "",
+                "The targets of the backup differ: " + list + ".",
+                "Give all members the same --backup-to, so that each can continue the backup of another."));
+    }
+
+    private Optional<Finding> missingFlag() {
+        return members.isEmpty() || others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        NOTE,
+                        Topic.BACKUP,
+                        "",
+                        "--backup-to is not set on " + String.join(", ", others)
+                                + ": the backup stops while the members that have it are down.",
+                        "Set it on all members."));
+    }
+
+    /** Returns the age of the latest such event that a member knows of. */
+    private Optional<Duration> age(Function<BackupStatus, Optional<Instant>> event) {
+        return members.stream()
+                .flatMap(member ->
+                        event.apply(member.status()).map(time -> Duration.between(time, member.time())).stream())
+                .map(age -> age.isNegative() ? Duration.ZERO : age)
+                .min(Comparator.naturalOrder());
+    }
+}
