@@ -100,6 +100,40 @@ groups:
         annotations:
           summary: The scrub of {{ $labels.instance }} has completed no pass for two days.
           description: Damage in data that nobody reads may stay unnoticed. Look at the member's log.
+      - alert: KvorumBackupIsBehind
+        expr: kvorum_backup_lag_seconds > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: For {{ $labels.instance }}, the backup lacks the writes of the last {{ $value | humanizeDuration }}.
+          description: They would be lost with the disks. Check the target; kvorumctl doctor says what is wrong.
+      - alert: KvorumBackupHasProblems
+        expr: kvorum_backup_problems > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} knows of a problem with the backup.'
+          description: The target is away, an object is missing, or a proof has failed. kvorumctl doctor says which.
+      - alert: KvorumBackupIsNotWritten
+        expr: max without (instance, pod) (kvorum_backup_writing) == 0 and max without (instance, pod) (kvorum_backup_lag_seconds) > 15
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No member writes the backup.
+          description: Look at the logs of the members. One that is damaged, or not sure of its data, writes nothing.
+      - alert: KvorumBackupHadAGap
+        expr: increase(kvorum_backup_gaps_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} could not save a part of the log.'
+          description: The backup goes on from a new image. kvorumutl backup list shows which moments can be restored.
+      - alert: KvorumBackupIsNotProven
+        expr: min without (instance, pod) (kvorum_backup_proof_age_seconds) > 3 * 24 * 3600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: No member has verified the backup for {{ $value | humanizeDuration }}.
+          description: Run kvorumutl backup verify. This rule is made for --backup-verify-interval=24h.
       - alert: KvorumAlarm
         expr: etcd_debugging_server_alarms > 0
         labels: {severity: critical}
