@@ -15,7 +15,7 @@ import picocli.CommandLine.HelpCommand;
             "Measures the throughput, latency and costs of a server with etcd's v3 API.",
             "",
             "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, restart, memory, allocation, failover, repair) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
+                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
                     + " data directories, one at a time, and stop them again.",
             ""
         },
@@ -57,6 +57,7 @@ import picocli.CommandLine.HelpCommand;
             CompareCommands.AllocationOfRequests.class,
             CompareCommands.Loss.class,
             RepairCommand.class,
+            BackupCommand.class,
             EnginesCommand.class,
             HelpCommand.class
         })

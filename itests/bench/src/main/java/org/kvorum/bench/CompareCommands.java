@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 /** The commands that start servers and compare them. */
 final class CompareCommands {
 
-    private static final String KVORUM = "Kvorum";
+    private static final String KVORUM = ServerKind.KVORUM;
     private static final String ETCD = "etcd";
     private static final int VALUE_BYTES = 256;
 

@@ -66,6 +66,25 @@ public final class Cluster implements AutoCloseable {
         return kind;
     }
 
+    /** Returns a cluster with the same ports and data, and more arguments. It is not started. */
+    Cluster with(List<String> arguments) {
+        return new Cluster(kind.with(arguments), seats, directory, complaints);
+    }
+
+    /** Returns the folder for all its files. */
+    Path directory() {
+        return directory;
+    }
+
+    /** Returns the arguments that say who a member is. */
+    List<String> identity(int index) {
+        return ServerKind.identity(dataDirectories().toList().get(index), seats.get(index), seats);
+    }
+
+    String clientUrl(int index) {
+        return seats.get(index).clientUrl();
+    }
+
     /** Starts all members at the same time and returns at once. */
     void start() throws IOException {
         spawnedNanos = Ticks.nanos();

@@ -255,6 +255,21 @@ public final class Comparison {
         return measurements;
     }
 
+    /** Measures the backup of Kvorum, and the restore of each server. */
+    public Measurements backups(Backups backups) throws IOException, InterruptedException {
+        Measurements measurements = backups.measurements();
+        rounds.run((kind, round) -> {
+            narrator.turn(kind, round);
+            if (kind.name().equals(ServerKind.KVORUM) && !backups.duration().isZero()) {
+                withNewCluster(kind, cluster -> backups.measurePuts(cluster, round, measurements, narrator));
+            }
+            if (loads.keySpace() != 0) {
+                withNewCluster(kind, cluster -> backups.measureRestore(cluster, loads, measurements, narrator));
+            }
+        });
+        return measurements;
+    }
+
     /**
      * Measures the first seconds after a start. One turn of each server before the first round warms up the load
      * generator.

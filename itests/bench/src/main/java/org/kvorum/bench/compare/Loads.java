@@ -177,6 +177,14 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         }
     }
 
+    /** Sends puts at a fixed rate. */
+    Result putsAtRate(double ratePerSecond, Cluster cluster, Progress progress)
+            throws IOException, InterruptedException {
+        Load load = new PutLoad(new Keys("bench/", keySpace), new Values(valueBytes, 1), false);
+        return trial(load, MANY_CLIENTS, MANY_CONNECTIONS, ratePerSecond)
+                .run(cluster.addresses(), cluster::usage, progress);
+    }
+
     /** Writes all keys of the key space. */
     Result fill(Cluster cluster, Progress progress) throws IOException, InterruptedException {
         int clients = fillBatch == 1 ? FILL_CLIENTS_OF_PLAIN_PUTS : FILL_CLIENTS;

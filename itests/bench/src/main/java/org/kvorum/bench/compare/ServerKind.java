@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  */
 public record ServerKind(String name, Path program, List<String> extraArguments) {
 
+    /** The name of Kvorum. */
+    public static final String KVORUM = "Kvorum";
+
     /** More than any load writes, so that no alarm ends a run. */
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
 
@@ -31,15 +34,24 @@ public record ServerKind(String name, Path program, List<String> extraArguments)
 
     /** Returns the command line of one member of a cluster with these seats. */
     List<String> command(Path dataDirectory, Seat seat, List<Seat> seats) {
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--name", seat.name()));
-        command.addAll(List.of("--data-dir", dataDirectory.toString()));
+        List<String> command = new ArrayList<>(List.of(program.toString()));
+        command.addAll(identity(dataDirectory, seat, seats));
         command.addAll(List.of("--listen-client-urls", seat.clientUrl(), "--advertise-client-urls", seat.clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", seat.peerUrl(), "--initial-advertise-peer-urls", seat.peerUrl()));
-        command.addAll(List.of(
-                "--initial-cluster",
-                seats.stream().map(each -> each.name() + "=" + each.peerUrl()).collect(Collectors.joining(","))));
-        command.addAll(List.of("--quota-backend-bytes", QUOTA_BYTES));
+        command.addAll(List.of("--listen-peer-urls", seat.peerUrl(), "--quota-backend-bytes", QUOTA_BYTES));
         command.addAll(extraArguments);
         return command;
+    }
+
+    /** Returns the arguments that say who a member is, for its start and for a restore. */
+    static List<String> identity(Path dataDirectory, Seat seat, List<Seat> seats) {
+        return List.of(
+                "--name",
+                seat.name(),
+                "--data-dir",
+                dataDirectory.toString(),
+                "--initial-advertise-peer-urls",
+                seat.peerUrl(),
+                "--initial-cluster",
+                seats.stream().map(each -> each.name() + "=" + each.peerUrl()).collect(Collectors.joining(",")));
     }
 }

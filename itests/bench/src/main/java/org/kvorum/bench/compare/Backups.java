@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.bench.compare;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.DoublePredicate;
+import org.kvorum.bench.load.Result;
+import org.kvorum.bench.load.Ticks;
+
+/**
+ * Measures the continuous backup of one member to a folder, and a restore.
+ *
+ * @param ratePerSecond of the puts
+ * @param warmup before the puts are measured
+ * @param duration of their measurement
+ * @param logEntries the number of puts between the image and the restore
+ */
+public record Backups(int ratePerSecond, Duration warmup, Duration duration, long logEntries) {
+    private static final Metric THROUGHPUT = new Metric("ops/s", 0);
+    private static final Metric P50 = new Metric("p50 µs", 0);
+    private static final Metric P99 = new Metric("p99 µs", 0);
+    private static final Metric CPU = new Metric("CPU µs/op", 2);
+    private static final Metric MORE_CPU = new Metric("more CPU %", 1);
+    private static final Metric LAG = new Metric("lag ms", 0);
+    private static final Metric TOOL = new Metric("tool s", 1);
+    private static final Metric SERVES = new Metric("serves after s", 1);
+
+    private static final String LAG_SECONDS = "kvorum_backup_lag_seconds";
+    private static final String LAST_IMAGE = "kvorum_backup_last_image_timestamp_seconds";
+    private static final long PUT_KEYS = 100_000;
+    private static final int PUT_BYTES = 256;
+    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    Measurements measurements() {
+        return new Measurements(
+                "what", List.of(THROUGHPUT, P50, P99, CPU, MORE_CPU, LAG.most("most lag ms"), TOOL, SERVES));
+    }
+
+    /** Runs the same puts with a backup and without, each on a new member. The order changes with the round. */
+    void measurePuts(Cluster plain, int round, Measurements measurements, Narrator narrator)
+            throws IOException, InterruptedException {
+        Map<Boolean, Map<Metric, Double>> values = new HashMap<>();
+        for (boolean backup : List.of(round % 2 == 1, round % 2 == 0)) {
+            try (Cluster cluster = plain.with(backup ? List.of("--backup-to", target(plain)) : List.of())) {
+                values.put(backup, puts(cluster, backup, narrator));
+            }
+            Comparison.delete(plain.directory());
+        }
+        Map<Metric, Double> without = Objects.requireNonNull(values.get(false));
+        Map<Metric, Double> with = Objects.requireNonNull(values.get(true));
+        with.put(MORE_CPU, 100 * (with.getOrDefault(CPU, Double.NaN) / without.getOrDefault(CPU, Double.NaN) - 1));
+        measurements.add("puts without a backup", plain.kind().name(), without);
+        measurements.add("puts with a backup", plain.kind().name(), with);
+    }
+
+    private Map<Metric, Double> puts(Cluster cluster, boolean backup, Narrator narrator)
+            throws IOException, InterruptedException {
+        cluster.start();
+        cluster.awaitReady();
+        Result result = new Loads(PUT_KEYS, PUT_BYTES, 1, warmup, duration).putsAtRate(ratePerSecond, cluster, narrator);
+        narrator.finished(backup ? "with a backup" : "without a backup", result);
+        Map<Metric, Double> values = new HashMap<>(
+                Map.of(THROUGHPUT, result.perSecond(), P50, result.latencyMicros(50), P99, result.latencyMicros(99)));
+        result.serverCpuMicrosPerOperation().ifPresent(cpu -> values.put(CPU, cpu));
+        if (backup) {
+            values.put(LAG, largestLagSeconds(cluster, narrator) * 1e3);
+        }
+        cluster.stop();
+        return values;
+    }
+
+    /** Runs the puts once more, because the frequent requests for the metrics cost CPU. */
+    private double largestLagSeconds(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
+        AtomicBoolean ended = new AtomicBoolean();
+        FutureTask<Double> watch = new FutureTask<>(() -> {
+            double most = 0;
+            while (!ended.get()) {
+                most = Math.max(most, metric(cluster, LAG_SECONDS));
+                Comparison.pause(LOOK);
+            }
+            return most;
+        });
+        new Thread(watch, "lag of the backup").start();
+        try {
+            Loads loads = new Loads(PUT_KEYS, PUT_BYTES, 1, Duration.ZERO, duration);
+            narrator.finished("while the lag is watched", loads.putsAtRate(ratePerSecond, cluster, narrator));
+        } finally {
+            ended.set(true);
+        }
+        try {
+            return watch.get();
+        } catch (ExecutionException failed) {
+            throw new IOException("cannot watch the lag: " + failed.getCause(), failed);
+        }
+    }
+
+    /** Fills the member, saves its data, deletes them, and measures the way back. */
+    void measureRestore(Cluster cluster, Loads loads, Measurements measurements, Narrator narrator)
+            throws IOException, InterruptedException {
+        cluster.start();
+        cluster.awaitReady();
+        narrator.finished("fill", loads.fill(cluster, narrator));
+        List<String> restore = new ArrayList<>(
+                cluster.kind().name().equals(ServerKind.KVORUM)
+                        ? backUp(cluster, narrator)
+                        : saveSnapshot(cluster, narrator));
+        restore.addAll(cluster.identity(0));
+        Comparison.delete(cluster.dataDirectories().toList().get(0));
+
+        long begun = Ticks.nanos();
+        run(restore);
+        double toolSeconds = (Ticks.nanos() - begun) / 1e9;
+        cluster.start();
+        double seconds = toolSeconds + cluster.awaitReady().allMillis() / 1e3;
+        cluster.stop();
+        narrator.note(String.format(Locale.ROOT, "restored in %.1f s, serves after %.1f s", toolSeconds, seconds));
+        measurements.add(
+                "restore of " + loads.keySpace() + " keys of " + loads.valueBytes() + " B and " + logEntries + " puts",
+                cluster.kind().name(),
+                Map.of(TOOL, toolSeconds, SERVES, seconds));
+    }
+
+    /** Makes a backup of one image and the log after it, stops the member, and returns the command that restores. */
+    private List<String> backUp(Cluster filled, Narrator narrator) throws IOException, InterruptedException {
+        filled.stop();
+        try (Cluster cluster = filled.with(List.of(
+                "--backup-to=" + target(filled),
+                "--backup-image-interval=24h",
+                "--backup-image-log-bytes=" + (1L << 40)))) {
+            cluster.start();
+            cluster.awaitReady();
+            await(cluster, LAST_IMAGE, time -> time > 0);
+            double image = metric(cluster, LAST_IMAGE);
+            writeLog(cluster, narrator);
+            await(cluster, LAG_SECONDS, lag -> lag == 0);
+            if (metric(cluster, LAST_IMAGE) != image) {
+                narrator.complain("the member has made a second image, so the restore has applied fewer entries");
+            }
+            cluster.stop();
+        }
+        return List.of(tool(filled, "kvorumutl"), "restore", "--from", target(filled), "--latest");
+    }
+
+    /** Saves a snapshot after the same puts, stops the member, and returns the command that restores. */
+    private List<String> saveSnapshot(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
+        writeLog(cluster, narrator);
+        String file = cluster.directory().resolve("snapshot.db").toString();
+        run(List.of(tool(cluster, "etcdctl"), "--endpoints", cluster.clientUrl(0), "snapshot", "save", file));
+        cluster.stop();
+        return List.of(tool(cluster, "etcdutl"), "snapshot", "restore", file);
+    }
+
+    private void writeLog(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
+        if (logEntries != 0) {
+            Loads puts = new Loads(logEntries, PUT_BYTES, 1, Duration.ZERO, Duration.ZERO);
+            narrator.finished("puts", puts.fill(cluster, narrator));
+        }
+    }
+
+    private static String target(Cluster cluster) {
+        return "file://" + cluster.directory().toAbsolutePath().resolve("backup");
+    }
+
+    private static String tool(Cluster cluster, String name) {
+        return cluster.kind().program().resolveSibling(name).toString();
+    }
+
+    private static void run(List<String> command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try {
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.waitFor() != 0) {
+                throw new IOException(String.join(" ", command) + " has failed:\n" + output);
+            }
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static void await(Cluster cluster, String name, DoublePredicate condition)
+            throws IOException, InterruptedException {
+        long begun = Ticks.nanos();
+        while (!condition.test(metric(cluster, name))) {
+            if (LIMIT.toNanos() < Ticks.nanos() - begun) {
+                throw new IOException(name + " is " + metric(cluster, name) + " after " + LIMIT + ":\n"
+                        + cluster.member(0).logTail());
+            }
+            Comparison.pause(LOOK);
+        }
+    }
+
+    /** Returns the value of a metric without labels; NaN if the member does not have it. */
+    private static double metric(Cluster cluster, String name) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(cluster.clientUrl(0) + "/metrics"))
+                .timeout(LIMIT)
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+}
