@@ -26,6 +26,7 @@ import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.repair.Idle;
+import org.kvorum.server.repair.LastBackup;
 import org.kvorum.server.runtime.Damages;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.InitialMembers;
@@ -94,6 +95,9 @@ public final class MemberStart implements StartedMember {
             if (repair != null && known != null) {
                 recover(repair, known);
             } else if (repair != null) {
+                if (config.get(Setting.RESTORE_IF_EMPTY)) {
+                    LastBackup.discardUnfinished(parts, new ServerSettings(config));
+                }
                 runOrRecover(new Repairing(repair, new Recovered.Restart()));
             } else if (hasLog()) {
                 run(config, null);
@@ -262,6 +266,9 @@ public final class MemberStart implements StartedMember {
             running = null;
             asked = search;
             loop = searchLoop;
+            if (idle != null) {
+                idle.cancel();
+            }
         }
         if (asked != null) {
             asked.cancel(false);

@@ -103,6 +103,12 @@ final class Validation {
         require(
                 !settings.get(Setting.DISCOVERY_FALLBACK).equals("proxy"),
                 "v2 proxy is deprecated: --discovery-fallback must be \"exit\"");
+        if (settings.get(Setting.RESTORE_IF_EMPTY)) {
+            require(!settings.get(Setting.BACKUP_TO).isEmpty(), "--restore-if-empty needs --backup-to");
+            require(
+                    settings.get(Setting.AUTO_REPAIR),
+                    "--restore-if-empty needs --auto-repair, which makes sure that no other member has data");
+        }
     }
 
     private void timing() {

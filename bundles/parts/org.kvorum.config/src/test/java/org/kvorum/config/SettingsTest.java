@@ -79,10 +79,17 @@ class SettingsTest {
                 "--tls-min-version=TLS1.0|unexpected TLS version \"TLS1.0\"",
                 "--feature-gates=LeaseCheckpointPersist=true|enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 "--discovery-token=x|both --discovery-endpoints and --discovery-token must be set",
+                "--restore-if-empty|--restore-if-empty needs --backup-to",
                 "x|\"x\" is not a valid flag"
             })
     void contradictionsAreRefused(String arg, String reason) {
         assertThat(refusal(read(Map.of(), arg))).isEqualTo(reason);
+    }
+
+    @Test
+    void restoreAtTheStartNeedsTheRepair() {
+        assertThat(refusal(read(Map.of(), "--restore-if-empty", "--backup-to=file:///backup")))
+                .startsWith("--restore-if-empty needs --auto-repair");
     }
 
     @ParameterizedTest

@@ -62,6 +62,7 @@ record Facts(
      * @param agreeing the members that have the hash of the majority; {@code null} if there is no recent comparison
      * @param left the member whose removal it has proposed
      * @param announcedId the id that it has proposed to start under; else 0
+     * @param backup what it has last seen in the target
      */
     record Progress(
             long foundingTerm,
@@ -69,7 +70,17 @@ record Facts(
             Turn turn,
             @Nullable Set<Long> agreeing,
             @Nullable MemberInfo left,
-            long announcedId) {}
+            long announcedId,
+            Backup backup) {}
+
+    /** Whether there is a backup that the cluster is to be restored from. */
+    enum Backup {
+        /** The member has no {@code --restore-if-empty}, or its target has no timeline. */
+        NONE,
+        /** The member has not seen its target lately. */
+        UNKNOWN,
+        FOUND
+    }
 
     /** Only one member is repaired at a time. A member first claims the turn, and then looks whether another has. */
     enum Turn {

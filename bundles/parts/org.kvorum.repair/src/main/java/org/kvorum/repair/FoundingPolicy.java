@@ -3,10 +3,14 @@ package org.kvorum.repair;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.transport.PeerCall;
@@ -17,6 +21,10 @@ import org.kvorum.api.transport.PeerCall;
  * <p>An empty directory does not show whether it was always empty. But if no other founder has an entry of a leader,
  * nothing was ever committed; and a vote that this member may have forgotten is in a term that one of them has reached.
  * So all of them must answer: a majority of empty members could start a second history beside one that is down.
+ *
+ * <p>A member with {@code --restore-if-empty} is not blank until it has seen that the target has no backup, so nobody
+ * founds an empty cluster before that. If there is a backup, only the founder with the first name restores it. It starts
+ * alone, under a random cluster id, and the others join it as learners. So all have the state of one restore.
  */
 final class FoundingPolicy {
     /** The time that the others get to see this member still empty. */
@@ -34,7 +42,7 @@ final class FoundingPolicy {
                             ? new Step.Convince(term)
                             : new Step.Start(new Recovered.Found(term)));
         }
-        if (!facts.self().founder() || !facts.peers().stream().allMatch(Peer::isBlank)) {
+        if (!facts.self().founder() || !facts.peers().stream().allMatch(peer -> peer.isBlank() || peer.expectsRestore())) {
             return Optional.empty();
         }
         var founders = facts.founders();
@@ -67,11 +75,46 @@ final class FoundingPolicy {
             return waitFor("a new cluster begins only when all founders have said that they have no data; waiting for "
                     + String.join(", ", new TreeSet<>(silent)));
         }
+        return switch (facts.progress().backup()) {
+            case UNKNOWN -> new Step.FindBackup();
+            case FOUND -> restore(founders, facts);
+            case NONE -> found(facts);
+        };
+    }
+
+    private static Step restore(InitialCluster founders, Facts facts) {
+        var first = Collections.min(
+                founders.members().stream().map(MemberInfo::name).toList());
+        if (!first.equals(facts.self().name())) {
+            return waitFor("all founders are empty, and there is a backup; waiting until " + first
+                    + " has restored it, for which that member needs --restore-if-empty and the same --backup-to");
+        }
+        var founding = addresses(facts, peer -> !peer.reports(State.EMPTY));
+        return founding.isEmpty()
+                ? new Step.Restore(founders)
+                : waitFor("there is a backup to restore, but an empty cluster is being founded by " + founding
+                        + "; stop that, and start again with an empty directory and --auto-repair");
+    }
+
+    private static Step found(Facts facts) {
+        var expecting = addresses(facts, Peer::expectsRestore);
+        if (!expecting.isEmpty()) {
+            return waitFor("no empty cluster begins while a member with --restore-if-empty has a backup, or cannot"
+                    + " reach its target; see the log of " + expecting);
+        }
         return new Step.Convince(facts.peers().stream()
                 .map(Peer::report)
                 .mapToLong(report -> report == null ? 1 : Math.max(1, report.term()))
                 .max()
                 .orElse(1));
+    }
+
+    private static String addresses(Facts facts, Predicate<Peer> which) {
+        return facts.peers().stream()
+                .filter(which)
+                .map(peer -> Collections.min(peer.urls()))
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 
     private static Step waitFor(String reason) {

@@ -53,6 +53,11 @@ record Peer(List<String> urls, @Nullable RepairReport report, PeerClient.@Nullab
         return report != null ? report.blank() : members().stream().noneMatch(Peer::hasStarted);
     }
 
+    /** Returns whether it has no data, but agrees to no empty cluster because of {@code --restore-if-empty}. */
+    boolean expectsRestore() {
+        return reports(State.EMPTY) && !isBlank();
+    }
+
     List<MemberInfo> members() {
         return list == null ? List.of() : list.members();
     }

@@ -50,6 +50,7 @@ final class Recovery {
     private final List<MemberInfo> known;
 
     private final Survey survey;
+    private final SelfRestore selfRestore;
     private final CompletableFuture<Recovered> recovered = new CompletableFuture<>();
     private final @Nullable Damage damage;
     private final String cause;
@@ -82,10 +83,11 @@ final class Recovery {
         this.membersFile = membersFile;
         this.vainRebuilds = vainRebuilds;
         this.survey = new Survey(context, member, recovered::completeExceptionally);
+        this.selfRestore = new SelfRestore(context, member);
         this.damage = member.damage().orElse(null);
         this.hasFiles = damage != null;
         this.cause = damage == null ? "the data directory is empty" : damage.finding();
-        this.report = RepairReport.idle(damage == null ? State.EMPTY : State.DAMAGED, cause, damage == null);
+        this.report = RepairReport.idle(damage == null ? State.EMPTY : State.DAMAGED, cause, isBlank());
     }
 
     /** Begins the rounds. Any thread. */
@@ -142,7 +144,8 @@ final class Recovery {
                 turn,
                 nanos - comparedUntilNanos < 0 ? agreeing : null,
                 left,
-                announcedId);
+                announcedId,
+                selfRestore.backup());
         return new Facts(self, progress, founders, survey.calls(), peers, context.now(), survey.waited());
     }
 
@@ -166,6 +169,13 @@ final class Recovery {
             foundingNanos = foundingTerm == 0 ? context.nanos() : foundingNanos;
             foundingTerm = convince.term();
             tell(State.FOUNDING, "all founders have said that they have no data");
+        } else if (step instanceof Step.FindBackup) {
+            selfRestore.find().ifPresent(this::waitForBackup);
+        } else if (step instanceof Step.Restore restore) {
+            tell(State.EMPTY, "restoring the backup");
+            selfRestore
+                    .restore(restore.founders())
+                    .ifPresentOrElse(this::waitForBackup, () -> recovered.complete(new Recovered.Restart()));
         } else if (step instanceof Step.Claim) {
             turn = Facts.Turn.CLAIMED;
             tell(State.REPAIRING, "beginning the repair");
@@ -179,6 +189,11 @@ final class Recovery {
             return attempt(step);
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    private void waitForBackup(String reason) {
+        tell(State.EMPTY, reason);
+        remind(new Step.Wait(State.EMPTY, reason));
     }
 
     /** Does not hold up the rounds, because a member may never answer. */
@@ -288,7 +303,12 @@ final class Recovery {
     }
 
     private void tell(State state, String detail) {
-        report = RepairReport.idle(state, detail + " (" + cause + ")", damage == null);
+        report = RepairReport.idle(state, detail + " (" + cause + ")", isBlank());
+    }
+
+    /** Returns whether this member has nothing against an empty cluster. */
+    private boolean isBlank() {
+        return damage == null && (foundingTerm != 0 || selfRestore.backup() == Facts.Backup.NONE);
     }
 
     /** Logs what the member waits for, when that changes and now and then. The first moments are always a wait. */

@@ -2,6 +2,7 @@
 package org.kvorum.repair;
 
 import java.util.List;
+import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.repair.Recovered;
@@ -16,6 +17,12 @@ sealed interface Step {
 
     /** Tells the other founders that it is about to found the cluster. */
     record Convince(long term) implements Step {}
+
+    /** Finds out whether the target has a backup. */
+    record FindBackup() implements Step {}
+
+    /** Restores the backup, and starts as the only member, with vacancies for the other founders. */
+    record Restore(InitialCluster founders) implements Step {}
 
     /** Tells the others that it wants the turn. */
     record Claim() implements Step {}

@@ -227,7 +227,7 @@ final class RecoveryPolicyTest {
                         damage == null ? 0 : 3,
                         Streak.NONE,
                         vainRebuilds),
-                new Facts.Progress(0, Duration.ZERO, turn, agreeing, null, announcedId),
+                new Facts.Progress(0, Duration.ZERO, turn, agreeing, null, announcedId, Facts.Backup.NONE),
                 new InitialCluster(CLUSTER, List.of(voter(1), voter(2), voter(3))),
                 calls,
                 peers.values().stream().map(Supplier::get).toList(),

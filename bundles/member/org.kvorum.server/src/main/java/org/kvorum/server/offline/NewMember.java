@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
@@ -28,9 +29,6 @@ import org.kvorum.server.state.EngineStores;
 
 /** Makes the data directory of a founder from a database, with the same files as etcdutl. */
 final class NewMember {
-    /** The folder in which the log is written, inside that of the log. It is the sign of an unfinished restore. */
-    private static final String IN_MAKING = "restore.tmp";
-
     private final Parts parts;
     private final Disk disk;
     private final ServerSettings options;
@@ -46,7 +44,7 @@ final class NewMember {
         this.parts = parts;
         this.disk = parts.environment().disk();
         this.options = new ServerSettings(member);
-        this.making = options.wal().walDirectory().resolve(IN_MAKING);
+        this.making = new UnfinishedRestore(parts, options).folder();
         try {
             this.cluster = InitialMembers.founders(parts, options);
         } catch (StartException e) {
@@ -60,12 +58,12 @@ final class NewMember {
     }
 
     /** The log gets its name last: with it, but without its snapshot, a leader would send new members no data. */
-    void restore(Path database, long bumpRevision) throws IOException {
+    void restore(Path database, long bumpRevision, List<MemberInfo> vacancies) throws IOException {
         var changes = cluster.members().stream()
                 .map(parts.memberships()::bootstrapChange)
                 .toList();
         var founding = Founding.of(changes);
-        var snapshot = rewrite(database, changes, founding.hardState(), bumpRevision);
+        var snapshot = rewrite(database, changes, vacancies, founding.hardState(), bumpRevision);
         Offline.sync(disk, database);
         writeLog(founding, snapshot);
         disk.rename(database, EngineStores.databaseOfEtcd(options.ownDirectory()));
@@ -82,7 +80,7 @@ final class NewMember {
     }
 
     /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
-    private Snapshot rewrite(Path database, List<ConfChange> founders, HardState start, long bumpRevision)
+    private Snapshot rewrite(Path database, List<ConfChange> founders, List<MemberInfo> vacancies, HardState start, long bumpRevision)
             throws IOException {
         try (var backend = Replay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
             try (var view = backend.view()) {
@@ -91,6 +89,10 @@ final class NewMember {
             }
             var membership = parts.memberships().open(backend, 0);
             founders.forEach(membership::apply);
+            for (var awaited : vacancies) {
+                membership.apply(parts.memberships().bootstrapChange(awaited));
+                membership.apply(parts.memberships().vacancy(awaited.id()));
+            }
             if (bumpRevision != 0) {
                 parts.stores().bumpRevision(backend, bumpRevision);
             }

@@ -36,13 +36,13 @@ record DamagedFiles(Environment environment, ServerSettings options) {
     /** The folders there that the running launcher uses: the settings that were changed at run time, and its caches. */
     private static final Pattern OF_THE_LAUNCHER = Pattern.compile("config|cache-.*");
 
-    /** Changes files, and returns the folder with the damaged ones. */
-    interface Change {
-        Path run() throws IOException;
+    /** Changes files, and returns a result, such as the folder with the damaged ones. */
+    interface Change<T> {
+        T run() throws IOException;
     }
 
     /** Makes a change while other processes are kept out of the data directory. */
-    Path locked(Change change) throws IOException {
+    <T> T locked(Change<T> change) throws IOException {
         disk().createDirectories(options.ownDirectory());
         var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
         try (lock) {

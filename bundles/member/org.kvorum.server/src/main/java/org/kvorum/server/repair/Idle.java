@@ -14,6 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
@@ -64,6 +66,7 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     private final EventLoop loop;
     private final Supplier<CompletableFuture<InitialCluster>> founders;
     private final DamagedFiles files;
+    private final LastBackup backup;
     private final PeerListener listener;
     private final PeerClient client;
 
@@ -97,6 +100,7 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
         this.damage = damage;
         this.founders = founders;
         this.files = new DamagedFiles(parts.environment(), options);
+        this.backup = new LastBackup(parts, options);
         if (damage != null && damage.part() == Damage.Part.STORE) {
             readIdentity();
         }
@@ -274,6 +278,21 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     @Override
     public Path setAside(Damage.Part part) throws IOException {
         return files.locked(() -> part == Damage.Part.STORE ? files.moveStore(0) : files.moveAll());
+    }
+
+    @Override
+    public boolean hasBackup() throws IOException {
+        return backup.exists();
+    }
+
+    @Override
+    public Position restoreBackup(InitialCluster founders, BackupRepository.Progress progress) throws IOException {
+        return backup.restore(founders, progress);
+    }
+
+    /** Ends long work on the loop, so that the loop can be closed. Any thread. */
+    public void cancel() {
+        backup.cancel();
     }
 
     @Override

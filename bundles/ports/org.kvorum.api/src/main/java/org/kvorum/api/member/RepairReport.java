@@ -9,7 +9,8 @@ import java.util.List;
  * @param memberId its id; 0 while it has none
  * @param detail a sentence for operators: what is wrong, or what it waits for; empty while it is healthy
  * @param term its raft term; 0 while it does not run
- * @param blank whether it has no entry that a leader has made
+ * @param blank whether it has no entry that a leader has made, and expects none from a backup
+ *     ({@code --restore-if-empty})
  * @param appliedIndex its applied index; 0 while it does not run
  * @param revision its revision at about that index
  * @param leads whether it is the leader

@@ -508,6 +508,12 @@ public final class Setting<T> {
             "backup-verify-interval",
             Duration.ZERO,
             "Time between two trial restores of the backup by a member, such as 24h; 0 for none.");
+    public static final Setting<Boolean> RESTORE_IF_EMPTY = bool(
+            KVORUM,
+            "restore-if-empty",
+            false,
+            "If all founders are empty, restore the cluster from --backup-to instead of founding a new one."
+                    + " Needs --auto-repair.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
             KVORUM,
             "max-cluster-version",

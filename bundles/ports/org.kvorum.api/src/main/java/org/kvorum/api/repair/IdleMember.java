@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
@@ -64,4 +66,20 @@ public interface IdleMember {
      * @return the folder
      */
     Path setAside(Damage.Part part) throws IOException;
+
+    /**
+     * Returns whether the target of {@code --backup-to} has a timeline. Blocks.
+     *
+     * @throws IOException if that cannot be found out, or the member ends meanwhile
+     */
+    boolean hasBackup() throws IOException;
+
+    /**
+     * Gives this empty member the last state in the backup, as the only member of a cluster with a random id. The other
+     * founders get vacancies. After a failure or a crash, the member is empty or has all of this. Blocks.
+     *
+     * @return the position that was restored; the revisions go on far above it
+     * @throws IOException if the backup cannot be read, or the member ends meanwhile
+     */
+    Position restoreBackup(InitialCluster founders, BackupRepository.Progress progress) throws IOException;
 }

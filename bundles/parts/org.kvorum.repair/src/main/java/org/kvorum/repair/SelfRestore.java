@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.IdleMember;
+import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the steps of {@code --restore-if-empty}, with growing pauses after failures. Loop of the recovery; the steps
+ * block.
+ */
+final class SelfRestore {
+    private static final Logger LOG = LoggerFactory.getLogger(SelfRestore.class);
+
+    /** A member may wait for long, and meanwhile the target may get a backup, or lose it. */
+    private static final Duration SIGHT_LASTS = Duration.ofSeconds(10);
+
+    private static final long PAUSE_SECONDS_MAX = 60;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+    private final Context context;
+    private final IdleMember member;
+    private Facts.Backup seen = Facts.Backup.UNKNOWN;
+    private long seenNanos;
+    private String obstacle = "";
+    private long failedNanos;
+    private long pauseSeconds;
+    private long loggedNanos;
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    SelfRestore(Context context, IdleMember member) {
+        this.context = context;
+        this.member = member;
+    }
+
+    /** Returns what this member knows of the backup now. */
+    Facts.Backup backup() {
+        if (!context.settings().get(Setting.RESTORE_IF_EMPTY)) {
+            return Facts.Backup.NONE;
+        }
+        return context.nanos() - seenNanos < SIGHT_LASTS.toNanos() ? seen : Facts.Backup.UNKNOWN;
+    }
+
+    /** Looks into the target; returns the reason to wait, if that has failed. */
+    Optional<String> find() {
+        return attempt("cannot find out whether there is a backup to restore", () -> {
+            seen = member.hasBackup() ? Facts.Backup.FOUND : Facts.Backup.NONE;
+            seenNanos = context.nanos();
+        });
+    }
+
+    /** Restores the backup; returns the reason to wait, if that has failed. */
+    Optional<String> restore(InitialCluster founders) {
+        return attempt("cannot restore the backup", () -> {
+            LOG.warn("all founders are empty; restoring the cluster from its backup");
+            loggedNanos = context.nanos();
+            var position = member.restoreBackup(founders, this::logProgress);
+            context.journal()
+                    .record("restore-backup", "restored " + position.text() + ", because all founders were empty");
+        });
+    }
+
+    private Optional<String> attempt(String failure, Action action) {
+        if (context.nanos() - failedNanos < TimeUnit.SECONDS.toNanos(pauseSeconds) && !obstacle.isEmpty()) {
+            return Optional.of(obstacle);
+        }
+        try {
+            action.run();
+            return Optional.empty();
+        } catch (IOException e) {
+            obstacle = failure + ": " + FileFailure.text(e);
+            failedNanos = context.nanos();
+            pauseSeconds = Math.min(2 * pauseSeconds + 1, PAUSE_SECONDS_MAX);
+            return Optional.of(obstacle);
+        }
+    }
+
+    private void logProgress(String step, long doneBytes, long totalBytes) {
+        if (PROGRESS_INTERVAL.toNanos() <= context.nanos() - loggedNanos) {
+            loggedNanos = context.nanos();
+            LOG.atInfo()
+                    .addKeyValue("step", step)
+                    .addKeyValue("done-bytes", doneBytes)
+                    .addKeyValue("total-bytes", totalBytes)
+                    .log("restoring the backup");
+        }
+    }
+}

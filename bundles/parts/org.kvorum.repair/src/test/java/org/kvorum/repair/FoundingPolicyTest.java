@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Upkeep;
+import org.kvorum.api.transport.PeerClient;
+
+/** The decisions about {@code --restore-if-empty}, of an empty one of the founders m1, m2 and m3. */
+final class FoundingPolicyTest {
+    private static final InitialCluster FOUNDERS = new InitialCluster(77, List.of(founder(2), founder(1), founder(3)));
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    FOUND   | self      | expecting | expecting | Restore
+                    FOUND   | self      | blank     | blank     | Restore
+                    FOUND   | expecting | self      | expecting | waiting until m1 has restored it
+                    FOUND   | blank     | self      | expecting | waiting until m1 has restored it
+                    FOUND   | self      | expecting | silent    | waiting for m3
+                    FOUND   | self      | expecting | data      | left to the repair
+                    FOUND   | self      | expecting | damaged   | left to the repair
+                    FOUND   | self      | founding  | blank     | is being founded by http://m2;
+                    FOUND   | self      | blank     | etcd      | is being founded by http://m3;
+                    UNKNOWN | self      | blank     | blank     | FindBackup
+                    UNKNOWN | self      | blank     | silent    | waiting for m3
+                    UNKNOWN | self      | data      | data      | left to the repair
+                    NONE    | self      | blank     | blank     | Convince
+                    NONE    | self      | blank     | expecting | see the log of http://m3
+                    NONE    | expecting | self      | blank     | see the log of http://m1
+                    """)
+    void decides(Facts.Backup backup, String first, String second, String third, String expected) {
+        var kinds = List.of(first, second, third);
+        var own = founder(kinds.indexOf("self") + 1);
+        var peers = IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> peer(founder(number).peerUrls(), kinds.get(number - 1)))
+                .flatMap(Optional::stream)
+                .toList();
+
+        var step = FoundingPolicy.decide(new Facts(
+                new Facts.Self(own.name(), own.peerUrls(), true, true, false, 1, null, 0, Streak.NONE, 0),
+                new Facts.Progress(0, Duration.ZERO, Facts.Turn.NONE, null, null, 0, backup),
+                FOUNDERS,
+                List.of(),
+                peers,
+                Instant.EPOCH,
+                Duration.ZERO));
+
+        assertThat(step.map(Step::toString).orElse("left to the repair")).contains(expected);
+    }
+
+    private static Optional<Peer> peer(List<String> urls, String kind) {
+        var list = new PeerClient.MemberList(FOUNDERS.clusterId(), FOUNDERS.members());
+        var running = new RepairReport(9, State.HEALTHY, "", 2, false, 9, 9, false, false, List.of(), Upkeep.NONE);
+        return switch (kind) {
+            case "blank" -> idle(urls, State.EMPTY, true);
+            case "expecting" -> idle(urls, State.EMPTY, false);
+            case "founding" -> idle(urls, State.FOUNDING, true);
+            case "damaged" -> idle(urls, State.DAMAGED, false);
+            case "data" -> Optional.of(new Peer(urls, running, list, false));
+            case "etcd" -> Optional.of(new Peer(urls, null, list, false));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<Peer> idle(List<String> urls, State state, boolean blank) {
+        return Optional.of(new Peer(urls, RepairReport.idle(state, "", blank), null, false));
+    }
+
+    private static MemberInfo founder(int number) {
+        return new MemberInfo(number, "m" + number, List.of("http://m" + number), List.of(), false);
+    }
+}
