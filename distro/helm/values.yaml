@@ -56,6 +56,39 @@ tls:
     secretName: ""
     issuerRef: {}
 
+# The continuous backup: see docs/operate/backup.md. An empty value leaves the default of its flag.
+backup:
+  # Such as s3://bucket/prefix, or file:///backup with a volume for all pods in extraVolumes. One place for each cluster.
+  target: ""
+  # Public keys of age (age1...), to which the backup is encrypted.
+  recipients: []
+  # A secret whose key "identity" has the private key of one recipient. Members need it to read an encrypted backup:
+  # for verifyInterval, for restoreIfEmpty, and to undo changes from before the last compaction.
+  identitySecretName: ""
+  # A secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and other such variables. For a web identity, use
+  # serviceAccount instead.
+  credentialsSecretName: ""
+  # The time between two trial restores by a member, such as 24h. The volumes then need room for one more database.
+  verifyInterval: ""
+  retention:
+    # How far back every moment can be restored, such as 72h.
+    log: ""
+    # How long older images are kept, such as 2160h.
+    age: ""
+    # How many of the newest images are kept, whatever their age.
+    count: null
+  # If all volumes are empty, restore the cluster from the target instead of founding a new one.
+  restoreIfEmpty: false
+
+# Only the credentials of a cloud need an account. The pods get no token for the API server.
+serviceAccount:
+  # Whether the chart creates the account.
+  create: false
+  # The default is the name of the StatefulSet if the chart creates it, and otherwise the default of the namespace.
+  name: ""
+  # Such as {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/backup"}.
+  annotations: {}
+
 service:
   type: ClusterIP
   annotations: {}

@@ -42,3 +42,33 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{ include "kvorum.name" $root }}-{{ last . }}-tls
 {{- end -}}
 {{- end -}}
+
+{{/* The service account of the pods. Empty for the default of the namespace. */}}
+{{- define "kvorum.serviceAccount" -}}
+{{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "kvorum.name" .) "") }}
+{{- end -}}
+
+{{/* The flags for the values below "backup", as the items of a list. */}}
+{{- define "kvorum.backupArgs" -}}
+{{- $reads := or .restoreIfEmpty .verifyInterval -}}
+{{- if and $reads (not .target) -}}
+{{- fail "backup.restoreIfEmpty and backup.verifyInterval need backup.target" -}}
+{{- end -}}
+{{- if and $reads .recipients (not .identitySecretName) -}}
+{{- fail "with backup.recipients, backup.restoreIfEmpty and backup.verifyInterval need backup.identitySecretName" -}}
+{{- end -}}
+{{- $flags := dict
+  "backup-to" .target
+  "backup-recipients" (join "," .recipients)
+  "backup-identity-file" (empty .identitySecretName | ternary "" "/etc/kvorum/backup/identity")
+  "backup-verify-interval" .verifyInterval
+  "backup-retention-log" .retention.log
+  "backup-retention-age" .retention.age
+  "backup-retention-count" (int .retention.count)
+  "restore-if-empty" .restoreIfEmpty -}}
+{{- range $flag, $value := $flags }}
+{{- if and $.target $value }}
+- {{ printf "--%s=%v" $flag $value | quote }}
+{{- end }}
+{{- end }}
+{{- end -}}

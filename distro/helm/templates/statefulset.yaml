@@ -32,6 +32,9 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      {{- with include "kvorum.serviceAccount" . }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       automountServiceAccountToken: false
       # A service named etcd would add variables that look like flags.
       enableServiceLinks: false
@@ -97,6 +100,9 @@ spec:
             # The authority may also issue the certificates of clients. They must not pass as members.
             - --peer-cert-allowed-hostname={{ $name }}-0.{{ $domain }}
             {{- end }}
+            {{- with include "kvorum.backupArgs" .Values.backup }}
+            {{- trim . | nindent 12 }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -117,6 +123,10 @@ spec:
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+          {{- with .Values.backup.credentialsSecretName }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
@@ -152,6 +162,9 @@ spec:
             {{- if $peerSecret }}
             - {name: peer-tls, mountPath: /etc/kvorum/peer, readOnly: true}
             {{- end }}
+            {{- if .Values.backup.identitySecretName }}
+            - {name: backup-identity, mountPath: /etc/kvorum/backup, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -166,6 +179,10 @@ spec:
         {{- end }}
         {{- with $peerSecret }}
         - name: peer-tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+        {{- with .Values.backup.identitySecretName }}
+        - name: backup-identity
           secret: {secretName: {{ quote . }}}
         {{- end }}
         {{- with .Values.extraVolumes }}

@@ -30,6 +30,11 @@ final class ChartTest {
 
     private static final int LOG_LINES = 25;
 
+    private static final String BACKUP = "backup.target=s3://b/p,backup.recipients={age1a,age1b},"
+            + "backup.identitySecretName=key,backup.credentialsSecretName=s3,backup.verifyInterval=24h,"
+            + "backup.retention.log=72h,backup.retention.age=0s,backup.retention.count=5,backup.restoreIfEmpty=true,"
+            + "serviceAccount.create=true,serviceAccount.annotations.role=arn";
+
     @BeforeAll
     static void requireHelm() throws Exception {
         assumeTrue(succeeds("command -v helm"), "needs Helm" + HINT);
@@ -46,7 +51,8 @@ final class ChartTest {
     @Test
     void theLinterFindsNothing() throws Exception {
         var all = "tls.client.issuerRef.name=ca,tls.peer.secretName=peer,antiAffinity=preferred,priorityClassName=high,"
-                + "monitoring.podMonitor=true,monitoring.alerts=true,monitoring.dashboard=true,nodeSelector.disk=ssd";
+                + "monitoring.podMonitor=true,monitoring.alerts=true,monitoring.dashboard=true,nodeSelector.disk=ssd,"
+                + BACKUP;
         Programs.run("helm", "lint", "--strict", Programs.CHART);
         Programs.run("helm", "lint", "--strict", Programs.CHART, "--set", all);
     }
@@ -60,11 +66,51 @@ final class ChartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicas=0", "replicaCount=3", "antiAffinity=hard", "tls.peer.issuerRef.nme=ca"})
+    @ValueSource(
+            strings = {
+                "replicas=0",
+                "replicaCount=3",
+                "antiAffinity=hard",
+                "tls.peer.issuerRef.nme=ca",
+                "backup.retention.age=30d",
+                "backup.recipients={AGE-SECRET-KEY-1A}"
+            })
     void wrongValuesAreRefused(String values) throws Exception {
         var result = Programs.call(List.of("helm", "template", Programs.CHART, "--set", values));
         assertThat(result.status()).isNotZero();
         assertThat(result.output()).contains("schema");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "backup.restoreIfEmpty=true, need backup.target",
+        "'backup.target=s3://b,backup.recipients={age1a},backup.restoreIfEmpty=true', need backup.identitySecretName",
+        "serviceAccount.annotations.role=arn, needs serviceAccount.create"
+    })
+    void valuesThatCannotWorkAreRefused(String values, String reason) throws Exception {
+        var result = Programs.call(List.of("helm", "template", Programs.CHART, "--set", values));
+        assertThat(result.status()).isNotZero();
+        assertThat(result.output()).contains(reason);
+    }
+
+    @Test
+    void theBackupGetsItsFlagsAndSecrets() throws Exception {
+        assertThat(render(BACKUP))
+                .contains(
+                        "--backup-to=s3://b/p",
+                        "--backup-recipients=age1a,age1b",
+                        "--backup-identity-file=/etc/kvorum/backup/identity",
+                        "--backup-verify-interval=24h",
+                        "--backup-retention-log=72h",
+                        "--backup-retention-age=0s",
+                        "--backup-retention-count=5",
+                        "--restore-if-empty=true",
+                        "mountPath: /etc/kvorum/backup,",
+                        "secretName: \"key\"",
+                        "secretRef: {name: \"s3\"}",
+                        "serviceAccountName: \"a-kvorum\"",
+                        "role: arn");
+        assertThat(render("replicas=3")).doesNotContain("backup", "restore", "serviceAccountName", "envFrom");
     }
 
     @Test
