@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
@@ -17,6 +18,7 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -28,6 +30,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.watch.WatchOptions;
@@ -161,6 +164,16 @@ final class LogFreeMember implements Member, MemberKeys {
     @Override
     public MemberKeys keys() {
         return this;
+    }
+
+    @Override
+    public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
+        return RequestException.failed(ErrorCode.NO_BACKUP);
+    }
+
+    @Override
+    public CompletableFuture<RevisionTimes> revisionTimes(Caller caller) {
+        return CompletableFuture.completedFuture(RevisionTimes.NONE);
     }
 
     @Override

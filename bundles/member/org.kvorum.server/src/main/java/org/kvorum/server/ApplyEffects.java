@@ -22,6 +22,7 @@ import org.kvorum.server.log.ReadIndexes;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.Persistence;
 import org.kvorum.server.state.StateMachine;
+import org.kvorum.server.times.RevisionClock;
 
 /** Tells the parts of the member which entries are applied. Apply loop. */
 record ApplyEffects(
@@ -35,6 +36,7 @@ record ApplyEffects(
         Peers peers,
         WatchHub hub,
         ClusterVersions clusterVersions,
+        RevisionClock revisionClock,
         @Nullable Backup backup)
         implements Applier.Effects {
     /** A removed member stops only after this delay, so that the others learn of the removal. */
@@ -46,12 +48,14 @@ record ApplyEffects(
         persistence.install(snapshot, () -> {
             peers.replaced(before);
             hub.accessChanged();
+            revisionClock.fellBehind();
             installed.run();
         });
     }
 
     @Override
     public void applied(long index, long term, long bytes) {
+        revisionClock.applied();
         consensus.applied(index);
         readIndexes.applied();
         persistence.applied(index, term, bytes);

@@ -41,6 +41,7 @@ import org.kvorum.server.request.Dispatcher;
 import org.kvorum.server.request.KeyRequests;
 import org.kvorum.server.request.LeaseRequests;
 import org.kvorum.server.request.MaintenanceRequests;
+import org.kvorum.server.request.PastReads;
 import org.kvorum.server.request.PeerRequests;
 import org.kvorum.server.request.Proposer;
 import org.kvorum.server.request.ReadBarrier;
@@ -61,6 +62,8 @@ import org.kvorum.server.start.Parts;
 import org.kvorum.server.start.Repairing;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.DatabaseImages;
+import org.kvorum.server.times.RevisionClock;
+import org.kvorum.server.times.TimesFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +80,7 @@ final class MemberAssembly {
     private final WalFactory wals;
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
+    private final RevisionClock revisionClock;
     private final @Nullable Repair repair;
     private final @Nullable Backup backup;
     private @Nullable EventLoop repairLoop;
@@ -149,6 +153,7 @@ final class MemberAssembly {
                 raft.applied::get,
                 storage.persistence.storageVersion());
         leaseExpiry = newLeaseExpiry();
+        revisionClock = newRevisionClock();
         var leases = newLeaderLeases();
         roles = newRoles(leases);
 
@@ -172,6 +177,20 @@ final class MemberAssembly {
         return parts.source()
                 .part(BackupFactory.class)
                 .open(options.config(), parts.source(), new Offline(parts), parts.metrics());
+    }
+
+    private RevisionClock newRevisionClock() {
+        var options = runtime.options();
+        return new RevisionClock(
+                runtime.environment().clock(),
+                runtime.ticker(),
+                runtime.loops().apply(),
+                runtime.loops().background(),
+                new TimesFile(runtime.environment().disk(), options.ownDirectory(), options.fsync()),
+                new RevisionClock.Cluster(
+                        state.machine.store()::revision,
+                        () -> raft.consensus.view().leader() != 0,
+                        raft.barrier::linearizable));
     }
 
     private LeaseExpiry newLeaseExpiry() {
@@ -221,10 +240,13 @@ final class MemberAssembly {
         var machine = state.machine;
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
+        var past = new PastReads(
+                runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, backup);
         return new Roles(
                 new KeyRequests(
                         dispatcher,
                         reads,
+                        past,
                         machine.store(),
                         dispatcher.admission().guard(state.hub)),
                 new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
@@ -265,6 +287,7 @@ final class MemberAssembly {
                 raft.peers,
                 state.hub,
                 cluster.versions,
+                revisionClock,
                 backup);
         return new Applier(
                 runtime.loops().apply(),
@@ -326,6 +349,7 @@ final class MemberAssembly {
         }
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();
+        revisionClock.start(cluster.joining.joined());
         state.space.start();
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
@@ -405,7 +429,8 @@ final class MemberAssembly {
                         state.machine.store(),
                         loops.background(),
                         state.machine.backend(),
-                        loops.commit())
+                        loops.commit(),
+                        revisionClock::close)
                 .forEach(part -> close(part, "failed to stop a part of the member"));
         close(data.wal(), "failed to close the write-ahead log");
         close(data.lock(), "failed to unlock the data directory");

@@ -123,6 +123,9 @@ class DecodersTest {
             // a request without fields, and an answer of Kvorum that has no protobuf type: InspectionTest
             "InspectionService",
             "InspectionCodec",
+            // messages of Kvorum that have no protobuf type: BackupRangeTest, RevisionTimesTest
+            "BackupRange",
+            "RevisionTimes",
             // as parts of other messages, or by tests of their own in this class
             "AuthCommand",
             "Compare",

@@ -6,9 +6,12 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -17,7 +20,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.raft.RaftStatus;
 
-/** {@code kvorum.Member}: the facts for a diagnosis that etcd's methods do not have. */
+/** {@code kvorum.Member}: the facts for a diagnosis, and the past, that etcd's methods do not have. */
 public final class InspectionService extends MemberService {
     private final InstantSource clock;
     private final long learnersMax;
@@ -31,7 +34,22 @@ public final class InspectionService extends MemberService {
 
     @Override
     public List<RpcMethod> methods() {
-        return List.of(Calls.admitted(Method.INSPECT, this::inspect));
+        return List.of(
+                Calls.admitted(Method.INSPECT, this::inspect),
+                Calls.passed(Method.REVISION_TIMES, this::revisionTimes),
+                Calls.passed(Method.RANGE_BACKUP, this::rangeBackup));
+    }
+
+    private void revisionTimes(RpcContext context, Bytes message, UnaryReply reply) {
+        WireReader.check(message);
+        Calls.answer(member.keys().revisionTimes(context.caller()), reply, RevisionTimes::encode);
+    }
+
+    private void rangeBackup(RpcContext context, Bytes message, UnaryReply reply) {
+        var request = BackupRange.decode(message);
+        if (!Calls.refused(request.keys().key().isEmpty() ? ErrorCode.EMPTY_KEY : null, reply)) {
+            Calls.answer(member.keys().rangeBackup(request, context.caller()), reply, new Responses(headers)::range);
+        }
     }
 
     private void inspect(RpcContext context, Bytes message, UnaryReply reply) {

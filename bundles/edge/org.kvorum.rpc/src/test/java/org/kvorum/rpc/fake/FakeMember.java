@@ -30,6 +30,7 @@ import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberChange;
@@ -44,6 +45,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.telemetry.Metrics;
@@ -329,6 +331,16 @@ public final class FakeMember
     @Override
     public MemberKeys keys() {
         return this;
+    }
+
+    @Override
+    public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
+        return RequestException.failed(ErrorCode.NO_BACKUP);
+    }
+
+    @Override
+    public CompletableFuture<RevisionTimes> revisionTimes(Caller caller) {
+        return CompletableFuture.completedFuture(RevisionTimes.NONE);
     }
 
     @Override

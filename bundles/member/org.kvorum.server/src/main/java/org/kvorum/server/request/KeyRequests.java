@@ -7,15 +7,20 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.Method;
 import org.kvorum.api.member.Request;
+import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.apply.Transactions;
 
 /** The requests for keys. */
-public record KeyRequests(Dispatcher dispatcher, Reads reads, KvStore store, WatchHub watches) implements MemberKeys {
+public record KeyRequests(Dispatcher dispatcher, Reads reads, PastReads past, KvStore store, WatchHub watches)
+        implements MemberKeys {
     @Override
     public CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
         return dispatcher
@@ -38,5 +43,17 @@ public record KeyRequests(Dispatcher dispatcher, Reads reads, KvStore store, Wat
                                 !Transactions.isSerializable(request),
                                 permitted -> reads.txn(request, permitted))
                 : dispatcher.propose(request, caller).thenApply(result -> ((ApplyResult.Kv) result).result());
+    }
+
+    @Override
+    public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
+        var page = PastReads.pageOf(request);
+        var asked = new Request(Method.RANGE_BACKUP, page.touches(), () -> RequestText.of(page));
+        return dispatcher.admission().run(asked, caller, true, permitted -> past.range(request.moment(), page, permitted));
+    }
+
+    @Override
+    public CompletableFuture<RevisionTimes> revisionTimes(Caller caller) {
+        return dispatcher.admit(Method.REVISION_TIMES, "", caller, past::times);
     }
 }

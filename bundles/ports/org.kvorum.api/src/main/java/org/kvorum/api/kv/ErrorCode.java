@@ -85,6 +85,10 @@ public enum ErrorCode {
     PASSWORD_TOO_LONG(StatusCode.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
     TOKENS_NOT_SIGNED(StatusCode.UNKNOWN, "auth: token signing attempted with verify-only key"),
     TOKENS_MISSING(StatusCode.UNKNOWN, "auth: no token provider for --auth-token is installed"),
+    /** etcd has no such error. */
+    NO_BACKUP(StatusCode.FAILED_PRECONDITION, "etcdserver: this member has no backup"),
+    /** etcd has no such error. The text of the exception says why, and which moment can be reached. */
+    BACKUP_UNREADABLE(StatusCode.FAILED_PRECONDITION, "etcdserver: cannot read the backup"),
     /** Only in clients: no member could be reached, so the request was not sent. */
     UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
     /** Only in clients: the connection broke after the request was sent. */

@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
@@ -23,6 +24,18 @@ public interface MemberKeys {
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);
+
+    /**
+     * Reads a page of keys from the continuous backup. Needs the same permission as a range of these keys. The first
+     * read of a moment restores it in a scratch folder, which may take minutes.
+     *
+     * @return a few megabytes at most, all in memory; their revision is that of the moment. Fails with
+     *     {@link ErrorCode#NO_BACKUP} or {@link ErrorCode#BACKUP_UNREADABLE}
+     */
+    CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller);
+
+    /** Returns when the revisions were written, up to the last one that was acknowledged before the call. */
+    CompletableFuture<RevisionTimes> revisionTimes(Caller caller);
 
     /** Returns the store, for reads without checks of permissions. */
     KvStore store();

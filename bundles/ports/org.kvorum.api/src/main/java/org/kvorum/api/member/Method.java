@@ -105,6 +105,8 @@ public record Method(String path, boolean writes, Access access, int field, List
     public static final Method HEALTH_LIST = row("grpc.health.v1.Health/List", READS, EVERYBODY, 0);
     public static final Method HEALTH_WATCH = row("grpc.health.v1.Health/Watch", READS, EVERYBODY, 0);
     public static final Method INSPECT = row("kvorum.Member/Inspect", READS, USERS, 0);
+    public static final Method REVISION_TIMES = row("kvorum.Member/RevisionTimes", READS, USERS, 0);
+    public static final Method RANGE_BACKUP = row("kvorum.Member/RangeBackup", READS, BY_KEYS, 0);
     // These are only for code in the same process. The last one stands for all commands that no other method proposes.
     public static final Method SWITCH_ENGINE = row("kvorum.Member/SwitchEngine", WRITES, ROOT, 0);
     public static final Method RAFT_LOG = row("kvorum.Member/RaftLog", READS, ROOT, 0);
