@@ -75,6 +75,9 @@
     <gson.version>2.14.0</gson.version>
     <xodus.version>2.0.1</xodus.version>
     <bcrypt.version>0.10.2</bcrypt.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <jagged.version>1.0.0</jagged.version>
+    <aws.version>2.59.7</aws.version>
     <mvstore.version>2.4.240</mvstore.version>
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin.logging.version>1.7.9</kotlin.logging.version>
@@ -128,6 +131,7 @@
     <pax.url.version>2.6.16</pax.url.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <jetcd.version>0.8.7</jetcd.version>
+    <s3proxy.version>4.1.0</s3proxy.version>
     <commons.compress.version>1.28.0</commons.compress.version>
     <karaf.version>4.4.8</karaf.version>
     <!-- for the tests of the published POMs: it selects Netty 4.1 -->
@@ -225,6 +229,64 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
       </dependency>
       <dependency>
         <groupId>com.h2database</groupId>

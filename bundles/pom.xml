@@ -41,6 +41,9 @@
     <module>parts/org.kvorum.mvcc</module>
     <module>parts/org.kvorum.policy</module>
     <module>parts/org.kvorum.repair</module>
+    <module>parts/org.kvorum.backup</module>
+    <module>parts/org.kvorum.backup.s3</module>
+    <module>testing/org.kvorum.backup.contract</module>
     <module>parts/org.kvorum.watch</module>
     <module>parts/org.kvorum.lease</module>
     <module>edge/org.kvorum.lock</module>

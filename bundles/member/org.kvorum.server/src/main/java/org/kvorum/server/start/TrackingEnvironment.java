@@ -158,6 +158,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public OptionalLong sizeBytes(Path file) throws IOException {
+            return disk.sizeBytes(file);
+        }
+
+        @Override
         public List<String> list(Path directory) throws IOException {
             return disk.list(directory);
         }

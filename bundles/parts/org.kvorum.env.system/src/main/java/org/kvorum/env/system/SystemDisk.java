@@ -45,6 +45,16 @@ final class SystemDisk implements Disk {
     }
 
     @Override
+    public OptionalLong sizeBytes(Path file) throws IOException {
+        try {
+            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.isRegularFile() ? OptionalLong.of(attributes.size()) : OptionalLong.empty();
+        } catch (NoSuchFileException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    @Override
     public List<String> list(Path directory) throws IOException {
         try (var children = Files.newDirectoryStream(directory)) {
             List<String> names = new ArrayList<>();

@@ -223,6 +223,12 @@ public final class MemoryDisk implements Disk {
     }
 
     @Override
+    public synchronized OptionalLong sizeBytes(Path file) throws IOException {
+        step(DiskStep.LIST, file);
+        return find(file) instanceof SectorFile content ? OptionalLong.of(content.size()) : OptionalLong.empty();
+    }
+
+    @Override
     public synchronized List<String> list(Path path) throws IOException {
         step(DiskStep.LIST, path);
         var node = find(path);

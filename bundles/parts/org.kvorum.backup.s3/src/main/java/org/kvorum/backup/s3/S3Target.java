@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.s3;
+
+import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.env.Environment;
+import org.osgi.service.component.annotations.Component;
+
+/** Keeps backups in a bucket. The credentials come from the usual chain of the AWS SDK. */
+@Component(property = BackupTarget.SCHEME + "=" + S3Target.S3)
+public final class S3Target implements BackupTarget {
+    static final String S3 = "s3";
+
+    /** Called by the framework and by the service loader. */
+    public S3Target() {}
+
+    @Override
+    public String scheme() {
+        return S3;
+    }
+
+    @Override
+    public ObjectStore open(String url, Environment environment) {
+        var location = S3Location.parse(url, System.getenv());
+        return new LazyStore(location.toString(), () -> S3Objects.connect(location));
+    }
+}
