@@ -20,11 +20,7 @@ import picocli.CommandLine.Option;
 final class BackupCommand extends CompareCommands.Base {
     private static final int FILL_BATCH = 100;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Rounds. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "3", description = "Rounds. Default: ${DEFAULT-VALUE}")
     private int rounds;
 
     @Option(
@@ -52,7 +48,8 @@ final class BackupCommand extends CompareCommands.Base {
             names = "--key-space",
             paramLabel = "N",
             defaultValue = "1000000",
-            description = "Number of keys in the image that is restored; 0 leaves the restore out. Default: ${DEFAULT-VALUE}")
+            description =
+                    "Number of keys in the image that is restored; 0 leaves the restore out. Default: ${DEFAULT-VALUE}")
     private long keySpace;
 
     @Option(

@@ -23,8 +23,8 @@ import org.kvorum.api.transport.PeerCall;
  * So all of them must answer: a majority of empty members could start a second history beside one that is down.
  *
  * <p>A member with {@code --restore-if-empty} is not blank until it has seen that the target has no backup, so nobody
- * founds an empty cluster before that. If there is a backup, only the founder with the first name restores it. It starts
- * alone, under a random cluster id, and the others join it as learners. So all have the state of one restore.
+ * founds an empty cluster before that. If there is a backup, only the founder with the first name restores it. It
+ * starts alone, under a random cluster id, and the others join it as learners. So all have the state of one restore.
  */
 final class FoundingPolicy {
     /** The time that the others get to see this member still empty. */
@@ -42,7 +42,8 @@ final class FoundingPolicy {
                             ? new Step.Convince(term)
                             : new Step.Start(new Recovered.Found(term)));
         }
-        if (!facts.self().founder() || !facts.peers().stream().allMatch(peer -> peer.isBlank() || peer.expectsRestore())) {
+        if (!facts.self().founder()
+                || !facts.peers().stream().allMatch(peer -> peer.isBlank() || peer.expectsRestore())) {
             return Optional.empty();
         }
         var founders = facts.founders();

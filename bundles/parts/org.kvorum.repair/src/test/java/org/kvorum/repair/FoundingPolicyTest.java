@@ -22,10 +22,7 @@ final class FoundingPolicyTest {
     private static final InitialCluster FOUNDERS = new InitialCluster(77, List.of(founder(2), founder(1), founder(3)));
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     FOUND   | self      | expecting | expecting | Restore
                     FOUND   | self      | blank     | blank     | Restore
                     FOUND   | expecting | self      | expecting | waiting until m1 has restored it

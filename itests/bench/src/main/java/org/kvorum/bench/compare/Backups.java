@@ -74,7 +74,8 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
             throws IOException, InterruptedException {
         cluster.start();
         cluster.awaitReady();
-        Result result = new Loads(PUT_KEYS, PUT_BYTES, 1, warmup, duration).putsAtRate(ratePerSecond, cluster, narrator);
+        Result result =
+                new Loads(PUT_KEYS, PUT_BYTES, 1, warmup, duration).putsAtRate(ratePerSecond, cluster, narrator);
         narrator.finished(backup ? "with a backup" : "without a backup", result);
         Map<Metric, Double> values = new HashMap<>(
                 Map.of(THROUGHPUT, result.perSecond(), P50, result.latencyMicros(50), P99, result.latencyMicros(99)));

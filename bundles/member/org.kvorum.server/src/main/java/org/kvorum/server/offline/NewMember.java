@@ -80,7 +80,8 @@ final class NewMember {
     }
 
     /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
-    private Snapshot rewrite(Path database, List<ConfChange> founders, List<MemberInfo> vacancies, HardState start, long bumpRevision)
+    private Snapshot rewrite(
+            Path database, List<ConfChange> founders, List<MemberInfo> vacancies, HardState start, long bumpRevision)
             throws IOException {
         try (var backend = Replay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
             try (var view = backend.view()) {
