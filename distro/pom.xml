@@ -85,6 +85,16 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup.s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.metrics</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -318,6 +328,10 @@
                     <present targetdir="${kvorum.home}/bundle" present="srconly"/>
                   </fileset>
                 </copy>
+                <!-- installed only with backup-to, and so not on the class path of a member -->
+                <copy file="${org.kvorum:org.kvorum.backup:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup-${project.version}.jar"/>
+                <copy file="${org.kvorum:org.kvorum.backup.s3:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup.s3-${project.version}.jar"/>
+                <copy file="${com.github.luben:zstd-jni:jar}" tofile="${kvorum.home}/backup/zstd-jni-${zstd.version}.jar"/>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
                 <!--
@@ -477,6 +491,7 @@
               <indexName>kvorum</indexName>
               <inputDir>${kvorum.home}</inputDir>
               <indexFiles>
+                <include>backup/*.jar</include>
                 <include>bundle/*.jar</include>
                 <!-- the framework for which they are resolved -->
                 <include>lib/org.apache.felix.framework.jar</include>

@@ -24,6 +24,7 @@
       <directory>${kvorum.home}</directory>
       <outputDirectory>usr/share/kvorum</outputDirectory>
       <includes>
+        <include>backup/**</include>
         <include>bundle/**</include>
         <include>lib/**</include>
         <include>platform/**</include>

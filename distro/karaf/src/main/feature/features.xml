@@ -67,6 +67,15 @@
     <feature version="${project.version}">kvorum</feature>
     <bundle>mvn:org.kvorum/org.kvorum.tracing/${project.version}</bundle>
   </feature>
+  <feature name="kvorum-backup" version="${project.version}" description="The continuous backup, to folders">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle dependency="true">mvn:com.github.luben/zstd-jni/${zstd.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.backup/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-backup-s3" version="${project.version}" description="The continuous backup, also to S3">
+    <feature version="${project.version}">kvorum-backup</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.backup.s3/${project.version}</bundle>
+  </feature>
   <feature name="kvorum-client" version="${project.version}" description="A client of Kvorum and etcd, also without a member">
     <feature>scr</feature>
     <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>

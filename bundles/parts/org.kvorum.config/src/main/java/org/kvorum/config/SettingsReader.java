@@ -43,8 +43,11 @@ public final class SettingsReader {
             return new Outcome.Version();
         }
         var notices = new ArrayList<Notice>();
-        notices.add(Notice.info("Running: ", Map.of("args", args)));
         try {
+            // before a notice repeats the arguments and the variables
+            BackupUrl.refuseSecrets(line.given().getOrDefault(Setting.BACKUP_TO.flag(), ""));
+            BackupUrl.refuseSecrets(environment.getOrDefault("ETCD_BACKUP_TO", ""));
+            notices.add(Notice.info("Running: ", Map.of("args", args)));
             if (!line.rest().isEmpty()) {
                 throw new IllegalArgumentException("\"" + line.rest().get(0) + "\" is not a valid flag");
             }

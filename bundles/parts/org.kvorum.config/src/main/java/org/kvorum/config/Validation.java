@@ -45,6 +45,7 @@ final class Validation {
         validation.tls();
         validation.words();
         validation.gates();
+        BackupUrl.check(settings.get(Setting.BACKUP_TO));
     }
 
     private void urls() {

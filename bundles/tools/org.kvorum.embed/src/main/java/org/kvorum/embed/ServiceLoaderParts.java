@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.TelemetryFactory;
@@ -58,8 +59,10 @@ final class ServiceLoaderParts implements PartSource {
 
     private static <T> T one(List<T> parts, Class<T> port) {
         if (parts.isEmpty()) {
-            throw new PartMissingException("nothing on the class path or module path implements " + port.getName()
-                    + "; do not exclude any dependency of org.kvorum.embed");
+            var advice = port == BackupFactory.class
+                    ? "--backup-to needs the dependency org.kvorum.backup"
+                    : "do not exclude any dependency of org.kvorum.embed";
+            throw new PartMissingException("nothing on the class path or module path implements " + port.getName() + "; " + advice);
         }
         return parts.get(0);
     }

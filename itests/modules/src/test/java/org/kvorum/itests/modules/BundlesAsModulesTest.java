@@ -30,7 +30,7 @@ class BundlesAsModulesTest {
 
     /** Bundles must offer these to frameworks and to ServiceLoader. */
     private static final Set<String> CHOSEN_BY_NAME =
-            Set.of("org.kvorum.api.storage.StorageEngine", "org.kvorum.api.discovery.Discovery");
+            Set.of("org.kvorum.api.storage.StorageEngine", "org.kvorum.api.discovery.Discovery", "org.kvorum.api.backup.BackupFactory", "org.kvorum.api.backup.target.BackupTarget");
 
     static Stream<BundleJar> bundles() throws IOException {
         return ModulePath.read().bundles().stream().map(BundleJar::new);

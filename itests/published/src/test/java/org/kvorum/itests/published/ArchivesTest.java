@@ -51,7 +51,7 @@ final class ArchivesTest {
     @Test
     void bothHaveEveryBundleOfTheDistribution() throws Exception {
         var home = Distribution.HOME;
-        for (var folder : List.of("bundle", "platform")) {
+        for (var folder : List.of("backup", "bundle", "platform")) {
             try (var jars = Files.newDirectoryStream(home.resolve(folder))) {
                 for (var jar : jars) {
                     var bytes = Files.readAllBytes(jar);

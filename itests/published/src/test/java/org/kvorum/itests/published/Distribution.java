@@ -25,6 +25,11 @@ final class Distribution {
         return files(HOME.resolve("platform"), ".jar");
     }
 
+    /** Returns the bundles that only a member with a backup installs. */
+    static List<Path> backup() {
+        return files(HOME.resolve("backup"), ".jar");
+    }
+
     /** Returns the only file with this suffix, from the last build. */
     static Path packed(String end) {
         var found = files(TARGET, end);

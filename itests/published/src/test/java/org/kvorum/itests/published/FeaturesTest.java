@@ -52,10 +52,10 @@ final class FeaturesTest {
     }
 
     @Test
-    void everyOwnBundleOfThePlatformIsInAFeature() throws Exception {
+    void everyOwnBundleOfThePlatformAndTheBackupIsInAFeature() throws Exception {
         assertThat(FEATURES)
                 .content()
-                .contains(artifactsOf(Distribution.platform())
+                .contains(Stream.concat(artifactsOf(Distribution.platform()), artifactsOf(Distribution.backup()))
                         .filter(artifact -> !artifact.isLibrary())
                         .map(Artifact::element)
                         .toList());

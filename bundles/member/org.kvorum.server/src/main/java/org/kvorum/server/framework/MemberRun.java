@@ -44,8 +44,8 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * Runs one member in the OSGi framework. Starts it when its storage engine is available, and for the first start also
- * its discovery mode. Registers it as a service when it is ready.
+ * Runs one member in the OSGi framework. Starts it when its storage engine is available, with {@code --backup-to} also
+ * the backup and its target, and for the first start its discovery mode. Registers it as a service when it is ready.
  */
 final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<StorageEngine, StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
@@ -56,7 +56,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private static final int FAILED = 1;
 
     private final BundleContext context;
-    private final PartSource parts;
+    private final BackupParts parts;
     private final IntConsumer exit;
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
@@ -93,7 +93,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private MemberRun(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         this.context = context;
-        this.parts = parts;
+        this.parts = new BackupParts(context, parts, config.get(Setting.BACKUP_TO), this::offerEngines, this::backupRemoved);
         this.config = config;
         this.exit = exit;
         this.disk = parts.part(Environment.class).disk();
@@ -112,6 +112,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         var run = new MemberRun(context, parts, config, exit);
         run.registries.open();
         run.tracers.open();
+        run.parts.open();
         run.engines.open();
         run.watchdog.schedule(PATIENCE, run::reportMissing);
         return run;
@@ -155,7 +156,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private void offer(StorageEngine engine) {
         synchronized (lock) {
-            if (started == null && !refused && !closing && isWanted(engine)) {
+            if (started == null && !refused && !closing && parts.isComplete() && isWanted(engine)) {
                 inUse = engine.name();
                 var complete = Parts.of(parts, engine, this::engines, metrics, () -> tracer);
                 follow(MemberStart.begin(
@@ -230,9 +231,20 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
                                 "the bundle of the storage engine has stopped, and so has the member; it starts again when the bundle is back");
             }
             // Another version of the engine may have been installed before this one was removed.
-            engines().forEach(this::offer);
+            offerEngines();
         }
         context.ungetService(reference);
+    }
+
+    private void offerEngines() {
+        engines().forEach(this::offer);
+    }
+
+    private void backupRemoved() {
+        if (stop() && !closing) {
+            LOG.warn("the bundle of the backup has stopped, and so has the member; it starts again when the bundle is back");
+        }
+        offerEngines();
     }
 
     private CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
@@ -288,6 +300,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
                 LOG.atWarn()
                         .addKeyValue("discovery-mode", TrackedDiscovery.mode(config))
                         .log("waiting for a bundle that brings the discovery mode");
+            } else if (started == null && !closing && !parts.isComplete()) {
+                parts.warnOfMissing();
             } else if (started == null && !closing) {
                 EngineRecord.warnOfMissing(disk, config, installed);
             }
@@ -353,6 +367,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         closing = true;
         engines.close();
         stop();
+        parts.close();
         registries.close();
         tracers.close();
         watchdog.close();

@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.target.BackupTarget;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.launcher.failpoints.Gofail;
 import org.kvorum.launcher.plugins.Plugins;
+import org.kvorum.text.Url;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -23,12 +26,14 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MarkerFactory;
 
 /** The OSGi framework with the bundles of the distribution. */
 public final class Container {
@@ -135,6 +140,10 @@ public final class Container {
         // even in the data directory, a cache belongs to one build of the distribution
         var inData = config.ownDirectory().resolve("cache-" + kind + "-" + cache.getFileName());
         var slot = CacheSlot.acquireOrCreate(cache.resolve(kind), inData, plugins.trust());
+        if (backsUp()) {
+            // Such a start neither takes nor leaves a state: other starts must not find the bundles of the backup.
+            slot.invalidate();
+        }
         var scratch = slot.emptyScratch();
         ensureTemporaryFolder(scratch);
         if (!isolated) {
@@ -178,14 +187,46 @@ public final class Container {
         LOG.debug("bundles started");
         plugins.start(context);
         var unused = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
+        if (backsUp()) {
+            requireBackupTarget(context);
+        }
         plugins.watch(context, stopping::get);
         collectStartupGarbage();
         return framework;
     }
 
+    private boolean backsUp() {
+        return !config.get(Setting.BACKUP_TO).isEmpty();
+    }
+
+    /** Ends the process if the member would wait for ever: a wrong scheme is more likely than a late plugin. */
+    private void requireBackupTarget(BundleContext context) {
+        var scheme = Url.parse(config.get(Setting.BACKUP_TO)).scheme();
+        var installed = backupSchemes(context);
+        if (!installed.contains(scheme) && !stopping.get()) {
+            LOG.atError()
+                    .addMarker(MarkerFactory.getMarker("fatal"))
+                    .addKeyValue("backup-scheme", scheme)
+                    .addKeyValue("installed-backup-schemes", installed)
+                    .log("no bundle brings the target of --backup-to; correct the URL, or add a plugin");
+            exit(1);
+        }
+    }
+
+    private static List<String> backupSchemes(BundleContext context) {
+        try {
+            var found = context.getAllServiceReferences(BackupTarget.class.getName(), null);
+            return found == null
+                    ? List.of()
+                    : Stream.of(found).map(target -> String.valueOf(target.getProperty(BackupTarget.SCHEME))).sorted().toList();
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError("there is no filter", e);
+        }
+    }
+
     /**
      * Replaces a temporary folder that is not writable, as in a hardened container, or in which others could replace
-     * files. Netty unpacks its native libraries there.
+     * files. Netty unpacks its native libraries there, and so does zstd if it cannot use the framework's cache.
      */
     private void ensureTemporaryFolder(Path replacement) {
         var folder = Path.of(System.getProperty("java.io.tmpdir"));
@@ -233,10 +274,14 @@ public final class Container {
     private List<Bundle> installed(BundleContext context, CacheSlot slot, @Nullable FlatConnector connector)
             throws BundleException, IOException {
         var bundles = new ArrayList<Bundle>();
+        // First, so that they stop last: a member that stops still writes its last entries.
+        for (var jar : backsUp() ? distribution.backup() : List.<Path>of()) {
+            bundles.add(context.installBundle(location(jar, connector)));
+        }
         for (var jar : distribution.bundles()) {
             bundles.add(context.installBundle(location(jar, connector)));
         }
-        if (!slot.complete()) {
+        if (!slot.complete() && !backsUp()) {
             slot.markComplete();
         }
         return bundles;

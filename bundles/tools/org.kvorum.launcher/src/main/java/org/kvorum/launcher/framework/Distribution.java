@@ -20,11 +20,20 @@ import java.util.stream.Stream;
  * @param platform the jars for operators, started after clients are served
  */
 public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
-    /** Reads a folder with the subfolders {@code bin, bundle, conf, lib, platform}. */
+    /** Reads a folder with the subfolders {@code backup, bin, bundle, conf, lib, platform}. */
     public static Distribution in(Path home) throws IOException {
         var platform = home.resolve("platform");
         return new Distribution(
                 home, jars(home.resolve("bundle")), Files.isDirectory(platform) ? jars(platform) : List.of());
+    }
+
+    /**
+     * Returns the jars that only a member with {@code --backup-to} needs. They are not on the class path, so that other
+     * starts do not open them.
+     */
+    List<Path> backup() throws IOException {
+        var folder = home.resolve("backup");
+        return Files.isDirectory(folder) ? jars(folder) : List.of();
     }
 
     private static List<Path> jars(Path folder) throws IOException {

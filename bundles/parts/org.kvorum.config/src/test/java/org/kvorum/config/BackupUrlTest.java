@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class BackupUrlTest {
+    private final SettingsReader reader = new SettingsReader(new FakeHost(Map.of()));
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file:///var/lib/kvorum@m1", "s3://b/p?endpoint=http://127.0.0.1:9000&region=r", "my+store://x"})
+    void accepts(String url) {
+        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Run.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/mnt/backup", "file:/mnt", "s3://", "s3://b/%zz"})
+    void refusesWhatIsNoUrl(String url) {
+        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Refusal.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3://id:hunter2@b/p", "s3://id:a/hunter2@b", "s3://b?endpoint=http://id:hunter2@host", "s3://b?endpoint=http://id:hunter2%40host", "s3://b?region=r&SecretAccessKey=hunter2"})
+    void refusesCredentialsWithoutLoggingThem(String url) {
+        assertThat(List.of(reader.read(List.of("--backup-to", url), Map.of()), reader.read(List.of(), Map.of("ETCD_BACKUP_TO", url))))
+                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Refusal.class).asString().contains("must not contain credentials").doesNotContain("hunter2"));
+        assertThatThrownBy(() -> reader.read(Map.of("backup-to", url))).hasMessageContaining("must not contain credentials").hasMessageNotContaining("hunter2");
+    }
+}
