@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.telemetry.Metrics;

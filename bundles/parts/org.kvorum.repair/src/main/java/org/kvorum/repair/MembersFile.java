@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Setting;
 import org.slf4j.Logger;

@@ -30,7 +30,7 @@ public interface Backup extends AutoCloseable {
      * Reads keys as they were at a moment. Restores that moment in a scratch folder first, and keeps it for some
      * minutes, for further calls. Checks no permission.
      *
-     * @param request its revision is ignored
+     * @param request with the revision 0
      * @return the rows, whose revision is that of the moment. Fails with {@link BackupException}, also while too many
      *     such calls wait
      */

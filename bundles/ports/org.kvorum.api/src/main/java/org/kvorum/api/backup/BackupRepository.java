@@ -104,5 +104,8 @@ public interface BackupRepository extends AutoCloseable {
 
         /** Reports how much of all objects is read, and the step in a few words. Called often. */
         void report(String step, long doneBytes, long totalBytes);
+
+        /** Reports a damaged object. The restore begins again with other objects, for the same moment. */
+        default void skipped(String finding) {}
     }
 }

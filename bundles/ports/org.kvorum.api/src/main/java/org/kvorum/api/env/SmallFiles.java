@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.repair;
+package org.kvorum.api.env;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.kvorum.api.env.Disk;
 
 /** Reads and writes short texts. All methods block. */
-final class SmallFiles {
+public final class SmallFiles {
     private static final int BYTES_MAX = 1 << 20;
 
     private SmallFiles() {}
 
-    static String read(Disk disk, Path path) throws IOException {
+    /** Returns the first MiB of a file, as UTF-8. */
+    public static String read(Disk disk, Path path) throws IOException {
         try (var file = disk.openForReading(path)) {
             var content = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
             while (content.hasRemaining()) {
@@ -26,7 +26,7 @@ final class SmallFiles {
     }
 
     /** Replaces the content atomically. After a power failure, the file may have its old content. */
-    static void replace(Disk disk, Path path, String text) throws IOException {
+    public static void replace(Disk disk, Path path, String text) throws IOException {
         var next = path.resolveSibling(path.getFileName() + ".tmp");
         try (var file = disk.openForWriting(next)) {
             file.truncate(0);

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.util.Optional;
+import org.kvorum.api.backup.Position;
+
+/**
+ * The name of a chunk of the log.
+ *
+ * @param first the index of its first entry
+ * @param last its last entry, which is never an empty one
+ * @param end the position after that entry
+ * @param writer the id of the member that has written it
+ * @param plainBytes its size before compression
+ * @param sizeBytes the size of the object
+ * @param digest the first half of the SHA-256 of the object, in hex
+ */
+public record ChunkName(
+        long first,
+        Anchor last,
+        Position end,
+        long writer,
+        int plainBytes,
+        long sizeBytes,
+        String digest,
+        boolean encrypted) {
+    private static final String ENDING = ".log.zst";
+
+    static Optional<ChunkName> parse(String name) {
+        return Names.parse(name, ENDING, 10, field -> {
+            long index = Long.parseLong(field.get(0));
+            return new ChunkName(
+                    Long.parseLong(field.get(3)),
+                    new Anchor(index, Long.parseLong(field.get(4)), Names.hex(field.get(5))),
+                    new Position(index, Long.parseLong(field.get(2)), Names.time(field.get(1))),
+                    Names.hex(field.get(6)),
+                    Integer.parseInt(field.get(7)),
+                    Long.parseLong(field.get(8)),
+                    field.get(9),
+                    Names.isEncrypted(name));
+        });
+    }
+
+    /** Returns the whole name of the object. */
+    public String in(TimelineName timeline) {
+        var fields = Names.join(
+                Names.index(last.index()),
+                Names.time(end.time()),
+                end.revision(),
+                first,
+                last.term(),
+                Long.toHexString(last.requestId()),
+                Long.toHexString(writer),
+                plainBytes,
+                sizeBytes,
+                digest);
+        return timeline.logFolder() + "/" + fields + Names.ending(ENDING, encrypted);
+    }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.io.IOException;
+import org.kvorum.text.FileFailure;
+
+/** Describes failures for operators. */
+public final class Failures {
+    private Failures() {}
+
+    /** Returns the reason of a failure. A target may be a plugin, and throw anything. */
+    public static String text(Throwable failure) {
+        return failure instanceof IOException known ? FileFailure.text(known) : failure.toString();
+    }
+}

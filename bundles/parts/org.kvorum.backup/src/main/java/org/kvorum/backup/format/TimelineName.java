@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.kvorum.api.backup.Timeline;
+
+/**
+ * The name of a timeline. The object itself has only a sentence for people.
+ *
+ * @param begun its beginning, later than that of all timelines that its first writer has seen
+ * @param parent the id of the timeline that it comes from; empty if none is known
+ */
+public record TimelineName(Instant begun, long random, Timeline.Origin origin, String parent, long clusterId) {
+    static final String FOLDER = "timelines";
+    private static final String ENDING = ".txt";
+
+    static Optional<TimelineName> parse(String name) {
+        return Names.parse(name, ENDING, 4, field -> {
+            var id = field.get(0);
+            int dash = id.indexOf('-');
+            return new TimelineName(
+                    Names.time(id.substring(0, Math.max(0, dash))),
+                    Names.hex(id.substring(dash + 1)),
+                    Timeline.Origin.valueOf(field.get(1).toUpperCase(Locale.ROOT)),
+                    field.get(3),
+                    Names.hex(field.get(2)));
+        });
+    }
+
+    public String id() {
+        return Names.time(begun) + "-" + HexFormat.of().toHexDigits(random);
+    }
+
+    /** Returns the whole name of the object. */
+    public String object() {
+        var fields = Names.join(id(), origin.name().toLowerCase(Locale.ROOT), Long.toHexString(clusterId), parent);
+        return FOLDER + "/" + fields + ENDING;
+    }
+
+    String logFolder() {
+        return id() + "/log";
+    }
+
+    String imageFolder() {
+        return id() + "/images";
+    }
+
+    /**
+     * Returns this timeline and its ancestors, oldest first.
+     *
+     * @param all the timelines of the target, oldest first
+     * @param linked whether the parent of a timeline counts
+     */
+    public List<TimelineName> lineage(List<TimelineName> all, Predicate<TimelineName> linked) {
+        var lineage = new ArrayList<>(List.of(this));
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (linked.test(lineage.get(0)) && all.get(i).id().equals(lineage.get(0).parent)) {
+                lineage.add(0, all.get(i));
+            }
+        }
+        return lineage;
+    }
+}

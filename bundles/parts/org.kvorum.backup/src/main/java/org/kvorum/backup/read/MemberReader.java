@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.read;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupRepository.Progress;
+import org.kvorum.api.backup.BackupRepository.Proof;
+import org.kvorum.api.backup.Moment;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
+import org.kvorum.backup.format.DamagedObjectException;
+import org.kvorum.backup.format.Failures;
+import org.kvorum.backup.format.StoredImage;
+import org.kvorum.backup.format.TimelineName;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.RangeRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the backup inside its member, for proofs and for keys of the past. It has one loop and one scratch folder, so
+ * there is never more than one copy of the database. Thread-safe.
+ */
+public final class MemberReader implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReader.class);
+    private static final Duration KEPT = Duration.ofMinutes(3);
+    private static final int WAITING_MAX = 16;
+    private static final long PAGE_BYTES_MAX = 2 << 20;
+
+    private final Repository repository;
+    private final Path folder;
+    private final EventLoop loop;
+    private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    /** Loop only. */
+    private @Nullable Past past;
+
+    private @Nullable Cancellable expiry;
+
+    private record Past(Moment moment, Scratch scratch, Replay replay) {
+        boolean is(Moment wanted) {
+            return wanted instanceof Moment.Revision revision
+                    ? revision.revision() == replay.position().revision()
+                    : wanted instanceof Moment.Time && wanted.equals(moment);
+        }
+    }
+
+    public MemberReader(Repository repository, Path folder, EventLoop loop) {
+        this.repository = repository;
+        this.folder = folder;
+        this.loop = loop;
+        loop.execute(this::forget);
+    }
+
+    /** Proves the newest part of a timeline. Fails with {@link DamagedObjectException} if an object is the reason. */
+    public CompletableFuture<Proof> verify(TimelineName timeline) {
+        return run(() -> {
+            forget();
+            var means = repository.means();
+            var images = means.catalog().images(timeline);
+            var usable = images.stream().filter(StoredImage::isUsable).toList();
+            long from = usable.size() < 2 ? 0 : usable.get(usable.size() - 2).at().index();
+            try (var scratch = new Scratch(means.environment().disk(), folder)) {
+                return new Verification(means, means.catalog().contents(timeline, images, from), scratch, Progress.NONE)
+                        .run();
+            }
+        });
+    }
+
+    /** Reads keys at a moment of a timeline or of its ancestors; see {@link Backup#range}. */
+    public CompletableFuture<RangeResult.Rows> range(TimelineName timeline, Moment moment, RangeRequest request) {
+        return run(() -> {
+            var state = restore(timeline, moment).replay.state();
+            if (expiry != null) {
+                expiry.cancel();
+            }
+            expiry = loop.schedule(KEPT, this::forget);
+            var rows = (RangeResult.Rows) state.store().range(request);
+            // Copy the pairs: the store is closed later.
+            var page = new ArrayList<Bytes>();
+            long bytes = 0;
+            for (var pairs = rows.kvs().iterator(); bytes < PAGE_BYTES_MAX && pairs.hasNext(); ) {
+                var pair = pairs.next();
+                page.add(Bytes.wrap(pair.toByteArray()));
+                bytes += pair.length();
+            }
+            if (rows.kvs() instanceof StoredPairs stored) {
+                stored.release();
+            }
+            return new RangeResult.Rows(
+                    rows.revision(), page, rows.more() || page.size() < rows.kvs().size(), rows.count());
+        });
+    }
+
+    private Past restore(TimelineName timeline, Moment moment) throws IOException {
+        if (past != null && past.is(moment)) {
+            return past;
+        }
+        var planner = repository.planner(timeline.lineage(repository.means().catalog().timelines(), any -> true));
+        forget();
+        var scratch = new Scratch(repository.means().environment().disk(), folder);
+        try {
+            past = new Past(moment, scratch, repository.replay(planner, moment, scratch, Progress.NONE));
+            return past;
+        } catch (IOException | RuntimeException e) {
+            try (scratch) {
+                throw e;
+            }
+        }
+    }
+
+    /** Deletes the copy, also one that a crash has left. */
+    private void forget() {
+        var old = past;
+        past = null;
+        var disk = repository.means().environment().disk();
+        try {
+            if (old != null) {
+                old.replay.close();
+            }
+            for (var name : disk.list(folder)) {
+                disk.delete(folder.resolve(name));
+            }
+            disk.delete(folder);
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to delete the scratch copy of the backup");
+        }
+    }
+
+    private <T> CompletableFuture<T> run(Callable<T> job) {
+        var result = new CompletableFuture<T>();
+        waiting.add(result);
+        var unused = result.whenComplete((value, failure) -> waiting.remove(result));
+        if (closed || WAITING_MAX < waiting.size()) {
+            result.completeExceptionally(new BackupException(
+                    closed ? "the member stops" : "too many requests wait for the backup; try again later"));
+        }
+        loop.execute(() -> {
+            if (!result.isDone()) {
+                try {
+                    result.complete(job.call());
+                } catch (BackupException | DamagedObjectException e) {
+                    result.completeExceptionally(e);
+                } catch (Exception | LinkageError e) {
+                    repository.means().catalog().reset();
+                    result.completeExceptionally(new BackupException("cannot read the backup: " + Failures.text(e), e));
+                }
+            }
+        });
+        return result;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        repository.close();
+        List.copyOf(waiting).forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
+        loop.execute(this::forget);
+        loop.close();
+    }
+}

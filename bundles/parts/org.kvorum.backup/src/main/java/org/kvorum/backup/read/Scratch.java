@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.read;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.env.Disk;
+import org.kvorum.text.HumanSize;
+
+/** A database file that is deleted again, with the folders that were made for it. */
+final class Scratch implements Closeable {
+    private static final String NAME = "restoring.db";
+
+    private final Disk disk;
+    private final Path file;
+
+    /** Innermost first. */
+    private final List<Path> made = new ArrayList<>();
+
+    Scratch(Disk disk, Path folder) throws IOException {
+        this.disk = disk;
+        this.file = folder.resolve(NAME);
+        for (var each = folder; each != null && !disk.exists(each); each = each.getParent()) {
+            made.add(each);
+        }
+        disk.createDirectories(folder);
+        disk.delete(file);
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /** Refuses to begin what would fill the disk. */
+    void requireRoom(long bytes) throws BackupException {
+        var folder = Objects.requireNonNull(file.getParent());
+        long free = disk.freeBytes(folder).orElse(Long.MAX_VALUE);
+        if (free < bytes) {
+            throw new BackupException("the restore needs " + HumanSize.of(bytes) + " in " + folder + ", but only "
+                    + HumanSize.of(free) + " are free");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        disk.delete(file);
+        for (var folder : made) {
+            if (disk.list(folder).isEmpty()) {
+                disk.delete(folder);
+            }
+        }
+    }
+}

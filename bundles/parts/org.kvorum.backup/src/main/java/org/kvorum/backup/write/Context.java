@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.time.Instant;
+import org.kvorum.api.backup.BackupSource;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.backup.format.Keys;
+
+/**
+ * All that the parts of one member's backup share.
+ *
+ * @param written counts the bytes that go to the target, by their kind
+ */
+record Context(
+        MemberSettings settings,
+        BackupOptions options,
+        Environment environment,
+        Keys keys,
+        Backlog backlog,
+        Problems problems,
+        Metrics.Counter written,
+        BackupSource source) {
+    Member member() {
+        return source.member();
+    }
+
+    Instant now() {
+        return Instant.ofEpochMilli(environment.clock().millis());
+    }
+
+    long nanos() {
+        return environment.ticker().nanos();
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.Failures;
+import org.kvorum.backup.format.ImageName;
+import org.kvorum.backup.format.Images;
+import org.kvorum.backup.format.TimelineName;
+import org.kvorum.backup.write.Problems.Step;
+import org.kvorum.text.GoDuration;
+import org.kvorum.text.HumanSize;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes images and marks, and deletes what the retention no longer needs, on a loop of its own. Thread-safe. */
+final class Imager {
+    private static final Logger LOG = LoggerFactory.getLogger(Imager.class);
+
+    private final Context context;
+    private final Catalog catalog;
+    private final EventLoop loop;
+
+    /** The image that waits for the loop, or is being written. Whoever takes it from here closes it. */
+    private final AtomicReference<@Nullable SnapshotImage> open = new AtomicReference<>();
+
+    private volatile boolean closed;
+    private boolean mayDelete = true;
+
+    /** The state of the member when its image was made. */
+    private record Taken(Position at, long compactRevision) {}
+
+    Imager(Context context, Catalog catalog, EventLoop loop) {
+        this.context = context;
+        this.catalog = catalog;
+        this.loop = loop;
+    }
+
+    /** Writes an image, and then applies the retention. One call at a time. */
+    CompletableFuture<Void> take(TimelineName timeline, String reason) {
+        var store = context.member().keys().store();
+        var taken = new AtomicReference<Optional<Taken>>(Optional.empty());
+        Runnable note = () -> taken.set(context.backlog()
+                .tip(context.member().status().appliedIndex())
+                .map(tip -> new Taken(new Position(tip.index(), store.revision(), tip.time()), store.compactRevision())));
+        return context.source().image(note).thenCompose(image -> {
+            open.set(image);
+            if (closed) {
+                release();
+            }
+            return onLoop(() -> {
+                try {
+                    catalog.requireOpen();
+                    var state = taken.get()
+                            .orElseThrow(() -> new IOException("the member has just received a snapshot"));
+                    write(timeline, image, state, reason);
+                } finally {
+                    release();
+                }
+                loop.execute(() -> retain(timeline));
+            });
+        });
+    }
+
+    private void write(TimelineName timeline, SnapshotImage image, Taken state, String reason) throws IOException {
+        long start = context.nanos();
+        var name = new ImageName(
+                state.at,
+                context.now(),
+                hash(state),
+                image.sizeBytes(),
+                context.member().memberId(),
+                context.keys().encrypts());
+        long size = Images.write(catalog, name.in(timeline), image, context.keys());
+        context.written().add((double) size, "image");
+        LOG.atInfo()
+                .addKeyValue("image", name.in(timeline))
+                .addKeyValue("revision", state.at.revision())
+                .addKeyValue("size", HumanSize.of(size))
+                .addKeyValue("took", GoDuration.format(Duration.ofNanos(context.nanos() - start)))
+                .addKeyValue("reason", reason)
+                .log("saved an image in the backup");
+    }
+
+    /** Returns the HashKV that the image must have; empty if a compaction has changed it meanwhile. */
+    private OptionalInt hash(Taken state) {
+        var store = context.member().keys().store();
+        long revision = state.at.revision();
+        // For the revision of a compaction, the store answers with the hash from before it.
+        return store.hashKv(revision == state.compactRevision ? 0 : revision) instanceof KvHash.Value value
+                        && value.hashRevision() == revision
+                        && value.compactRevision() == state.compactRevision
+                ? OptionalInt.of(value.hash())
+                : OptionalInt.empty();
+    }
+
+    CompletableFuture<Void> mark(String object, String sentence) {
+        return onLoop(() -> catalog.note(object, sentence));
+    }
+
+    private void retain(TimelineName timeline) {
+        try {
+            new Retention(context, catalog).apply(timeline);
+            mayDelete = true;
+            context.problems().succeeded(Step.RETENTION);
+        } catch (AccessDeniedException e) {
+            if (mayDelete) {
+                LOG.atInfo()
+                        .addKeyValue("reason", Failures.text(e))
+                        .log("the member may not delete old objects of the backup; they stay");
+            }
+            mayDelete = false;
+            context.problems().succeeded(Step.RETENTION);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            catalog.reset();
+            if (!closed) {
+                context.problems().failed(Step.RETENTION, "delete old objects", e);
+            }
+        }
+    }
+
+    private interface Job {
+        void run() throws IOException;
+    }
+
+    private CompletableFuture<Void> onLoop(Job job) {
+        var done = new CompletableFuture<Void>();
+        loop.execute(() -> {
+            try {
+                job.run();
+                done.complete(null);
+            } catch (IOException | RuntimeException | LinkageError e) {
+                catalog.reset();
+                if (!closed) {
+                    done.completeExceptionally(e);
+                }
+            }
+        });
+        return done;
+    }
+
+    private void release() {
+        var image = open.getAndSet(null);
+        if (image != null) {
+            image.close();
+        }
+    }
+
+    /** Aborts the running work. Does not wait. */
+    void abort() {
+        closed = true;
+        catalog.close();
+    }
+
+    /** Waits for the loop, after {@link #abort}. */
+    void close() {
+        loop.close();
+        release();
+    }
+}

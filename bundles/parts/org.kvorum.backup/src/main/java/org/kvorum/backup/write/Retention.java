@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.StoredImage;
+import org.kvorum.backup.format.TimelineName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes what {@link RetentionPolicy} finds obsolete, and reports the gaps in the log that stays. Blocks. */
+record Retention(Context context, Catalog catalog) {
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+
+    /** Works on a timeline and on those that it continues. The backups from before a restore or a fork stay. */
+    void apply(TimelineName timeline) throws IOException {
+        var lineage = timeline.lineage(catalog.timelines(), each -> each.origin() == Timeline.Origin.CONTINUED);
+        var images = new ArrayList<StoredImage>();
+        for (var each : lineage) {
+            images.addAll(catalog.images(each));
+        }
+        var policy = new RetentionPolicy(images, context.now(), context.options());
+        var base = policy.base().orElse(null);
+        long baseIndex = base != null && base.timeline().equals(timeline) ? base.at().index() : 0;
+        // A log that is kept for ever is too long to list after each image.
+        var log = context.options().logRetention().isZero()
+                ? new Contents(timeline, List.of(), List.of(), List.of())
+                : catalog.contents(timeline, List.of(), baseIndex);
+        log.gaps().forEach(context.problems()::gap);
+        var obsolete = policy.obsolete((from, to) -> from.timeline().equals(timeline)
+                && to.at().index() <= log.reach(from).index()
+                && from.at().index() < to.at().index());
+        for (var image : obsolete) {
+            catalog.delete(image.object());
+            for (var mark : image.marks()) {
+                catalog.delete(image.object() + mark);
+            }
+        }
+        images.removeAll(obsolete);
+        int chunks = base == null ? 0 : deleteLog(lineage, base, images);
+        if (chunks > 0 || !obsolete.isEmpty()) {
+            LOG.atInfo()
+                    .addKeyValue("images", obsolete.size())
+                    .addKeyValue("chunks", chunks)
+                    .log("deleted old objects of the backup");
+        }
+    }
+
+    private int deleteLog(List<TimelineName> lineage, StoredImage base, List<StoredImage> kept) throws IOException {
+        int count = 0;
+        for (var older : lineage.subList(0, lineage.indexOf(base.timeline()))) {
+            count += catalog.deleteChunks(older, Long.MAX_VALUE);
+            if (lineage.indexOf(older) < lineage.indexOf(kept.get(0).timeline())) {
+                catalog.delete(older.object());
+            }
+        }
+        return count + catalog.deleteChunks(base.timeline(), base.at().index());
+    }
+}
