@@ -57,6 +57,7 @@
     <module>edge/org.kvorum.rpc</module>
     <module>edge/org.kvorum.cli</module>
     <module>tools/org.kvorum.ctl</module>
+    <module>tools/org.kvorum.utl</module>
     <module>tools/org.kvorum.proxy</module>
     <module>edge/org.kvorum.metrics</module>
     <module>edge/org.kvorum.tracing</module>

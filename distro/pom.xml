@@ -115,6 +115,11 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.utl</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.proxy</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -374,6 +379,8 @@
                     <attribute name="Class-Path" value="${ctl.classes}"/>
                   </manifest>
                 </jar>
+                <!-- the offline tool, which also uses the jars of the member and of the client -->
+                <copy file="${org.kvorum:org.kvorum.utl:jar}" tofile="${kvorum.home}/lib/utl/org.kvorum.utl.jar"/>
                 <copy todir="${kvorum.home}">
                   <fileset dir="${project.basedir}" includes="bin/**,conf/**,lib/**,licenses/**,monitoring/**,plugins/**,systemd/**"/>
                   <fileset dir="${kvorum.root}" includes="LICENSE,NOTICE"/>
@@ -448,6 +455,7 @@
                 <symlink link="${kvorum.deb}/usr/bin/kvorum" resource="../share/kvorum/bin/kvorum"/>
                 <available property="kvorumctl" file="${kvorum.home}/bin/kvorumctl"/>
                 <symlink if:set="kvorumctl" link="${kvorum.deb}/usr/bin/kvorumctl" resource="../share/kvorum/bin/kvorumctl"/>
+                <symlink link="${kvorum.deb}/usr/bin/kvorumutl" resource="../share/kvorum/bin/kvorumutl"/>
               </target>
             </configuration>
           </execution>

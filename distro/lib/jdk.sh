@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum and bin/kvorumctl, which set $home. Finds a JDK and sets java_home and java_version; exits if there is
-# none.
+# For the scripts in bin, which set $home. Finds a JDK and sets java_home and java_version; exits if there is none.
 # Sets cache to a private directory for the class archive, and opens closed standard streams. If there is no such
 # directory because others could change it, distrust has the reason.
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum. Sets memory_options, the Java options that limit memory by the size of the machine or container, and
-# on_full_heap, a command that logs an error when the heap is full. Decision 3 in docs/internals/decisions has the
-# reasons.
+# For bin/kvorum and bin/kvorumutl. Sets memory_options, the Java options that limit memory by the size of the machine
+# or container, and on_full_heap, a command that logs an error when the heap is full. Decision 3 in
+# docs/internals/decisions has the reasons.
 
 # The memory of the machine in KiB, or the lowest limit of the process's control group and its parents (cgroup v2 or
 # v1).

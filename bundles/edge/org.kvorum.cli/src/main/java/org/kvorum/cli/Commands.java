@@ -18,6 +18,7 @@ import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.cli.help.Catalogue;
 import org.kvorum.cli.help.Help;
+import org.kvorum.cli.help.Program;
 import org.kvorum.cli.help.Route;
 import org.kvorum.cli.text.Output;
 import org.kvorum.cli.text.Suggestions;
@@ -25,18 +26,29 @@ import org.kvorum.cli.text.Suggestions;
 /** All commands. Immutable and thread-safe: several command lines may run at once. */
 public final class Commands {
     private final String program;
+    private final Program commands;
     private final List<Flag> global;
     private final Help help;
 
-    private Commands(String program, List<Flag> global) {
+    private Commands(String program, Program commands, List<Flag> global) {
+        this.commands = commands;
         this.program = program;
         this.global = global;
-        this.help = new Help(program, global);
+        this.help = new Help(program, commands, global);
     }
 
     /** Returns the commands of a program, which has global flags for its connections. */
     public static Commands ofProgram(String name) {
-        return new Commands(name, GlobalFlags.ofProgram());
+        return of(name, Catalogue.program(), GlobalFlags.ofProgram());
+    }
+
+    /**
+     * Returns the commands of another program.
+     *
+     * @param global the flags that each of them takes
+     */
+    public static Commands of(String name, Program commands, List<Flag> global) {
+        return new Commands(name, commands, global);
     }
 
     /**
@@ -44,7 +56,7 @@ public final class Commands {
      * not concern connections.
      */
     public static Commands ofShell() {
-        return new Commands("", GlobalFlags.ofShell());
+        return new Commands("", Catalogue.program(), GlobalFlags.ofShell());
     }
 
     /**
@@ -54,7 +66,7 @@ public final class Commands {
      * @return the exit code, the same as etcdctl's; errors have been printed
      */
     public int run(List<String> words, Execution execution) {
-        Route route = Route.of(words, global);
+        Route route = Route.of(commands, words, global);
         try {
             return run(route, execution);
         } catch (CommandFailure failure) {
@@ -76,9 +88,12 @@ public final class Commands {
         List<Flag> flags = new ArrayList<>(inherited);
         path.forEach(command -> flags.addAll(command.flags()));
         flags.add(Help.flag());
-        ParsedWords words = read(route, flags);
         Optional<Verb> verb =
                 path.isEmpty() ? Optional.empty() : path.get(path.size() - 1).verb();
+        if (verb.isEmpty()) {
+            refuseIfElsewhere(route.wanted(global));
+        }
+        ParsedWords words = read(route, flags);
         if (verb.isEmpty() && !words.arguments().isEmpty()) {
             throw help.unknown(path, words.arguments().get(0));
         }
@@ -88,6 +103,16 @@ public final class Commands {
         }
         try (var call = new Call(program, execution, words, route.rest(), inherited)) {
             return verb.get().run(call);
+        }
+    }
+
+    private void refuseIfElsewhere(String command) {
+        String other = commands.elsewhere().get(command);
+        if (other != null) {
+            throw new CommandFailure(
+                    CommandFailure.ERROR,
+                    command + " works on files, without a server: run '" + other + " " + command
+                            + "' with the same arguments");
         }
     }
 
@@ -108,8 +133,8 @@ public final class Commands {
 
     /** Returns every command that can be run, sorted by name. */
     public List<CommandInfo> list() {
-        return Catalogue.names().stream()
-                .flatMap(name -> Catalogue.named(name).stream())
+        return commands.names().stream()
+                .flatMap(name -> commands.named(name).stream())
                 .flatMap(command -> infos(command, ""))
                 .toList();
     }
@@ -137,7 +162,7 @@ public final class Commands {
      */
     public List<String> candidates(List<String> words) {
         String last = words.isEmpty() ? "" : words.get(words.size() - 1);
-        Route route = Route.of(words.subList(0, Math.max(0, words.size() - 1)), global);
+        Route route = Route.of(commands, words.subList(0, Math.max(0, words.size() - 1)), global);
         List<Command> path = route.path();
         Stream<String> names;
         if (last.startsWith("-")) {
@@ -148,7 +173,7 @@ public final class Commands {
                                             Stream.concat(command.shared().stream(), command.flags().stream())))
                     .map(flag -> "--" + flag.name());
         } else if (path.isEmpty()) {
-            names = Catalogue.names().stream();
+            names = commands.names().stream();
         } else {
             names = path.get(path.size() - 1).children().stream().map(Command::name);
         }

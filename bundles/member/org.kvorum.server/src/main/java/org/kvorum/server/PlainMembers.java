@@ -12,11 +12,13 @@ import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
+import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.server.offline.Maintenance;
 import org.kvorum.server.offline.Offline;
 import org.kvorum.server.start.Parts;
 
@@ -47,10 +49,19 @@ public final class PlainMembers implements MemberFactory {
 
     @Override
     public OfflineTools offline(PartSource source) {
+        return new Offline(offlineParts(source));
+    }
+
+    @Override
+    public OfflineMaintenance offlineMaintenance(PartSource source) {
+        return new Maintenance(offlineParts(source));
+    }
+
+    private static Parts offlineParts(PartSource source) {
         StorageEngines engines = () -> source.parts(StorageEngine.class);
         var engine = named(
                 "storage engine", Setting.STORAGE_ENGINE, MemberSettings.DEFAULTS, engines.all(), StorageEngine::name);
-        return new Offline(Parts.of(source, engine, engines, Metrics.none(), () -> null));
+        return Parts.of(source, engine, engines, Metrics.none(), () -> null);
     }
 
     /** Returns the part that a setting selects by its name. */

@@ -135,11 +135,11 @@ class ScrubTest {
         }
 
         @Override
-        public void check(Disk disk, Path file) throws IOException {
+        public Outline check(Disk disk, Path file) throws IOException {
             if (files.incrementAndGet() == 1) {
                 flip(file);
             }
-            format.check(disk, file);
+            return format.check(disk, file);
         }
 
         @Override

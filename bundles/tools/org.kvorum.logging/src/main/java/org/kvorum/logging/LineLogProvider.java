@@ -11,8 +11,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
+import org.slf4j.helpers.BasicMDCAdapter;
 import org.slf4j.helpers.BasicMarkerFactory;
-import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
@@ -23,7 +23,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
  */
 public final class LineLogProvider implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();
-    private final MDCAdapter contexts = new NOPMDCAdapter();
+    private final MDCAdapter contexts = new BasicMDCAdapter();
     private final LineLog log;
     private final LineLoggers factory;
 

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.logging;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 import org.slf4j.Marker;
+import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 import org.slf4j.event.LoggingEvent;
 import org.slf4j.helpers.LegacyAbstractLogger;
@@ -62,7 +65,7 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
         }
         var pairs = event.getKeyValuePairs();
         var message = text(event.getMessage(), event.getArgumentArray());
-        log.log(level, caller, message, pairs == null ? List.of() : pairs, event.getThrowable());
+        log.log(level, caller, message, withContext(pairs == null ? List.of() : pairs), event.getThrowable());
     }
 
     @Override
@@ -73,7 +76,18 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
             Object @Nullable [] arguments,
             @Nullable Throwable error) {
         var at = fatal(marker) ? LogLevel.FATAL : LogLevel.of(level);
-        log.log(at, caller, text(message, arguments), List.of(), error);
+        log.log(at, caller, text(message, arguments), withContext(List.of()), error);
+    }
+
+    /** Adds the fields of the thread's diagnostic context. */
+    private static List<KeyValuePair> withContext(List<KeyValuePair> fields) {
+        var context = MDC.getCopyOfContextMap();
+        if (context == null || context.isEmpty()) {
+            return fields;
+        }
+        var all = new ArrayList<>(fields);
+        context.forEach((key, value) -> all.add(new KeyValuePair(key, value)));
+        return all;
     }
 
     private static String text(@Nullable String message, Object @Nullable [] arguments) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Flags and arguments, and how words become their values, with pflag's rules and error texts. */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.kvorum.cli.flags;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

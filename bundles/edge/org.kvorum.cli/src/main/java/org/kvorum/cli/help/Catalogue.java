@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.help;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.kvorum.cli.command.Command;
 import org.kvorum.cli.verb.auth.AuthVerb;
 import org.kvorum.cli.verb.auth.RoleVerb;
@@ -28,31 +28,29 @@ import org.kvorum.cli.verb.member.MoveLeaderVerb;
 import org.kvorum.cli.verb.mirror.MakeMirrorVerb;
 import org.kvorum.cli.verb.watch.WatchVerb;
 
-/**
- * Creates the commands of the first level. Each is created on demand, so that a program that runs one command loads the
- * classes of one.
- */
+/** The commands of kvorumctl and of the shell. */
 public final class Catalogue {
-    private static final List<String> NAMES = Stream.of(Group.values())
-            .flatMap(group -> group.names().stream())
-            .sorted()
-            .toList();
+    private static final List<String> EXAMPLES = """
+            kvorumctl put greeting hello                       # write a key
+            kvorumctl get greeting                             # read it
+            kvorumctl watch conf/ --prefix                     # print every change below conf/
+            kvorumctl --endpoints localhost:2379 member list   # ask another server
+            """.lines().toList();
 
     private Catalogue() {}
 
-    /** Returns the names, sorted. */
-    public static List<String> names() {
-        return NAMES;
-    }
-
-    /** Returns the command of the name. */
-    public static Optional<Command> named(String name) {
-        return NAMES.contains(name) ? Optional.of(make(name)) : Optional.empty();
-    }
-
-    /** Returns the commands of a group. */
-    public static List<Command> of(Group group) {
-        return group.names().stream().map(Catalogue::make).toList();
+    /** Returns them. */
+    public static Program program() {
+        var sections = new ArrayList<Program.Section>();
+        for (var group : Group.values()) {
+            sections.add(new Program.Section(group.title(), group.names()));
+        }
+        return new Program(
+                "Reads, writes and watches keys, and manages the cluster. Works with Kvorum and etcd.",
+                EXAMPLES,
+                sections,
+                Catalogue::make,
+                Map.of("snapshot restore", "kvorumutl", "snapshot status", "kvorumutl"));
     }
 
     private static Command make(String name) {
@@ -61,7 +59,6 @@ public final class Catalogue {
             case "auth" -> AuthVerb.command();
             case "check" -> CheckVerb.command();
             case "compaction" -> CompactionVerb.command();
-            case "completion" -> CompletionVerb.command();
             case "defrag" -> DefragVerb.command();
             case "del" -> DelVerb.command();
             case "doctor" -> DoctorVerb.command();
@@ -69,7 +66,6 @@ public final class Catalogue {
             case "elect" -> ElectVerb.command();
             case "endpoint" -> EndpointVerb.command();
             case "get" -> GetVerb.command();
-            case "help" -> HelpVerb.command();
             case "lease" -> LeaseVerb.command();
             case "lock" -> LockVerb.command();
             case "make-mirror" -> MakeMirrorVerb.command();

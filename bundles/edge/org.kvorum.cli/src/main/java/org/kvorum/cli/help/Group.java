@@ -4,7 +4,7 @@ package org.kvorum.cli.help;
 import java.util.List;
 
 /** The groups in which the help of the program lists its commands. */
-public enum Group {
+enum Group {
     /** Keys and what happens to them. */
     KEYS("Keys", "put get del txn watch lease compaction"),
     /** Coordination of programs. */
@@ -26,12 +26,12 @@ public enum Group {
     }
 
     /** Returns the title in help texts. */
-    public String title() {
+    String title() {
         return title;
     }
 
     /** Returns the names of its commands, in the order in which help lists them. */
-    public List<String> names() {
+    List<String> names() {
         return List.of(names.split(" ", -1));
     }
 }

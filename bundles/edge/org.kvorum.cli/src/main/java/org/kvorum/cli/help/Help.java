@@ -18,20 +18,13 @@ import org.kvorum.cli.text.Suggestions;
 
 /** The help of a program and of its commands: a summary, the usage, details, examples and a table of the flags. */
 public final class Help {
-    /** The examples for the program as a whole. */
-    public static final List<String> EXAMPLES = """
-            kvorumctl put greeting hello                       # write a key
-            kvorumctl get greeting                             # read it
-            kvorumctl watch conf/ --prefix                     # print every change below conf/
-            kvorumctl --endpoints localhost:2379 member list   # ask another server
-            """.lines().toList();
-
     /** A shell has no programs to run, no pipes of a POSIX shell, and no servers or users to choose. */
     private static final Pattern NOT_FOR_SHELLS = Pattern.compile("[|&$>]| -- |--endpoints|--user ");
 
     private static final Pattern COMMENT = Pattern.compile(" +# ");
 
     private final String program;
+    private final Program commands;
     private final List<Flag> global;
 
     /**
@@ -40,7 +33,8 @@ public final class Help {
      * @param program its name, which begins every command line; empty for a shell
      * @param global the flags that every command takes
      */
-    public Help(String program, List<Flag> global) {
+    public Help(String program, Program commands, List<Flag> global) {
+        this.commands = commands;
         this.program = program;
         this.global = List.copyOf(global);
     }
@@ -51,12 +45,11 @@ public final class Help {
     }
 
     private String ofProgram() {
-        var text = new StringBuilder(
-                "Reads, writes and watches keys, and manages the cluster. Works with Kvorum and etcd.\n");
+        var text = new StringBuilder(commands.about()).append('\n');
         section(text, "Usage", List.of(usage(List.of())));
-        section(text, "Examples", examples(EXAMPLES));
-        for (Group group : Group.values()) {
-            section(text, group.title(), summaries(Catalogue.of(group)));
+        section(text, "Examples", examples(commands.examples()));
+        for (var group : commands.sections()) {
+            section(text, group.title(), summaries(commands.of(group)));
         }
         return text.append('\n')
                 .append(aboutCommands(List.of()))
@@ -94,7 +87,7 @@ public final class Help {
     /** Returns the failure for a word that names no command below the path. */
     public CommandFailure unknown(List<Command> path, String word) {
         List<String> names = path.isEmpty()
-                ? Catalogue.names()
+                ? commands.names()
                 : path.get(path.size() - 1).children().stream()
                         .map(Command::name)
                         .toList();
@@ -131,7 +124,7 @@ public final class Help {
     }
 
     private String aboutGlobalFlags() {
-        return program.isEmpty()
+        return program.isEmpty() || !commands.names().contains("options")
                 ? "Every command takes these flags as well:\n"
                         + FlagTable.of(global).stream().collect(Collectors.joining("\n  ", "  ", "\n"))
                 : "Run '" + program + " options' for the flags that every command takes, such as --endpoints and -w.\n";

@@ -7,18 +7,18 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Verb;
 
 /** {@code help}: shows what {@code COMMAND --help} shows. */
-final class HelpVerb implements Verb {
-    static Command command() {
+record HelpVerb(Program commands) implements Verb {
+    static Command command(Program commands) {
         return Command.of(Manual.of("help", "[COMMAND]", "Explain a command").examples("""
-                        kvorumctl help get
-                        kvorumctl help lease grant
-                        """), new HelpVerb());
+                        kvorumctl help defrag
+                        kvorumctl help snapshot
+                        """), new HelpVerb(commands));
     }
 
     @Override
     public int run(Call call) {
-        Route route = Route.of(call.arguments(), call.inherited());
-        var help = new Help(call.program(), call.inherited());
+        Route route = Route.of(commands, call.arguments(), call.inherited());
+        var help = new Help(call.program(), commands, call.inherited());
         if (!route.rest().isEmpty()) {
             throw help.unknown(route.path(), route.rest().get(0));
         }

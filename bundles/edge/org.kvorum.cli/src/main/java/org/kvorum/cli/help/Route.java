@@ -4,6 +4,8 @@ package org.kvorum.cli.help;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.cli.command.Command;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
@@ -22,13 +24,13 @@ public record Route(List<Command> path, List<String> rest) {
     }
 
     /** Returns the longest path of commands that the words name. */
-    public static Route of(List<String> words, List<Flag> global) {
+    public static Route of(Program program, List<String> words, List<Flag> global) {
         List<Command> path = new ArrayList<>();
         List<Flag> flags = new ArrayList<>(global);
         List<String> rest = new ArrayList<>(words);
         for (int at = naming(rest, flags); at >= 0; at = naming(rest, flags)) {
             Optional<Command> next =
-                    path.isEmpty() ? first(rest.get(at)) : below(path.get(path.size() - 1), rest.get(at));
+                    path.isEmpty() ? first(program, rest.get(at)) : below(path.get(path.size() - 1), rest.get(at));
             if (next.isEmpty()) {
                 break;
             }
@@ -39,8 +41,15 @@ public record Route(List<Command> path, List<String> rest) {
         return new Route(path, rest);
     }
 
-    private static Optional<Command> first(String word) {
-        return only(word, Catalogue.names()).flatMap(Catalogue::named);
+    /** Returns the names of the path and the next word that could name a command, with blanks between them. */
+    public String wanted(List<Flag> global) {
+        int at = naming(rest, global);
+        return Stream.concat(path.stream().map(Command::name), at < 0 ? Stream.of() : Stream.of(rest.get(at)))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static Optional<Command> first(Program program, String word) {
+        return only(word, program.names()).flatMap(program::named);
     }
 
     private static Optional<Command> below(Command family, String word) {

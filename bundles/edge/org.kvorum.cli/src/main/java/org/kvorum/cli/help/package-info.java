@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The catalogue of all commands, the way from a command line to one of them, and the commands about the program. */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.kvorum.cli.help;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

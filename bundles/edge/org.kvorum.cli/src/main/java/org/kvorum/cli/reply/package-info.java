@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The responses of commands in each output format. */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.kvorum.cli.reply;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses and formats texts like the Go libraries of etcdctl: quoted strings, JSON, numbers, tables. */
+@Export
+@Version("1.0.0")
 @NullMarked
 package org.kvorum.cli.text;
 
 import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -16,8 +16,8 @@ import org.kvorum.cli.verb.lease.LeaseVerb;
 final class HelpTest {
     private static final int COLUMNS = 110;
 
-    private final Help help = new Help("kvorumctl", GlobalFlags.ofProgram());
-    private final Help ofShell = new Help("", GlobalFlags.ofShell());
+    private final Help help = new Help("kvorumctl", Catalogue.program(), GlobalFlags.ofProgram());
+    private final Help ofShell = new Help("", Catalogue.program(), GlobalFlags.ofShell());
 
     @Test
     void commandHasSummaryUsageExamplesAndFlags() {
@@ -74,8 +74,8 @@ final class HelpTest {
     private static Stream<List<Command>> everything() {
         return Stream.concat(
                 Stream.of(List.of()),
-                Catalogue.names().stream()
-                        .flatMap(name -> Catalogue.named(name).stream())
+                Catalogue.program().names().stream()
+                        .flatMap(name -> Catalogue.program().named(name).stream())
                         .flatMap(command -> Stream.concat(
                                 Stream.of(List.of(command)),
                                 command.children().stream().map(child -> List.of(command, child)))));

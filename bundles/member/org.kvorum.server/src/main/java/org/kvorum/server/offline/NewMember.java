@@ -6,6 +6,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
@@ -16,6 +17,7 @@ import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Founding;
 import org.kvorum.raft.HardState;
@@ -88,8 +90,16 @@ final class NewMember {
                 deleteAll(backend, view, Bucket.MEMBERS);
                 deleteAll(backend, view, Bucket.MEMBERS_REMOVED);
             }
+            var storageVersion = backend.get(Bucket.META, StorageVersions.KEY);
             var membership = parts.memberships().open(backend, 0);
             founders.forEach(membership::apply);
+            var legacyStore = legacyStoreWithoutVersion(membership);
+            // The membership has derived it from the cluster version, but it may have been migrated.
+            if (storageVersion == null) {
+                backend.delete(Bucket.META, StorageVersions.KEY);
+            } else {
+                backend.put(Bucket.META, StorageVersions.KEY, storageVersion.compact());
+            }
             for (var awaited : vacancies) {
                 membership.apply(parts.memberships().bootstrapChange(awaited));
                 membership.apply(parts.memberships().vacancy(awaited.id()));
@@ -98,10 +108,22 @@ final class NewMember {
                 parts.stores().bumpRevision(backend, bumpRevision);
             }
             backend.applied(start.commit(), start.term());
-            return new Snapshot(start.commit(), start.term(), membership.confState(), membership.legacyStore());
+            return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);
         } catch (StorageException | IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** etcd 3.5 reads the cluster version from there. Without one, it can start on the backup of a newer cluster. */
+    private static Bytes legacyStoreWithoutVersion(Membership membership) {
+        var version = membership.clusterVersion();
+        if (version.isEmpty()) {
+            return membership.legacyStore();
+        }
+        membership.apply(new ClusterVersionSet(""));
+        var legacyStore = membership.legacyStore();
+        membership.apply(new ClusterVersionSet(version));
+        return legacyStore;
     }
 
     private static void deleteAll(Backend backend, StoreView view, Bucket bucket) {

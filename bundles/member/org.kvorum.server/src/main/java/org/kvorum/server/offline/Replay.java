@@ -15,6 +15,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Entry;
 import org.kvorum.server.settings.HeapUse;
 import org.kvorum.server.start.Parts;
+import org.slf4j.MDC;
 
 /**
  * Applies log entries to a store, in batches, within the heap that the members of this process leave free.
@@ -31,6 +32,9 @@ final class Replay implements OfflineState {
 
     /** Reading the index again takes about as long as this number of compactions. */
     private static final int COMPACTIONS_PER_REOPENING = 2;
+
+    /** Marks the log lines of a replay, so that nobody takes them for changes of a running member. */
+    private static final String LOG_FIELD = "replay-of";
 
     private static final int MIB = 1 << 20;
 
@@ -91,6 +95,10 @@ final class Replay implements OfflineState {
         return machine;
     }
 
+    Backend backend() {
+        return backend;
+    }
+
     @Override
     public long index() {
         return index;
@@ -106,7 +114,7 @@ final class Replay implements OfflineState {
         if (entry.index() != index + 1) {
             throw new IOException("the log entry " + entry.index() + " does not follow " + index + " in " + name);
         }
-        try {
+        try (var unused = MDC.putCloseable(LOG_FIELD, name)) {
             machine().applier().applyEntry(entry);
             index++;
             batchBytes += entry.data().length();

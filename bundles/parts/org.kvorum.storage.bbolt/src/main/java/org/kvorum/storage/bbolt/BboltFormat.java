@@ -28,9 +28,12 @@ public final class BboltFormat implements SnapshotFormat {
     }
 
     @Override
-    public void check(Disk disk, Path file) throws IOException {
+    public Outline check(Disk disk, Path file) throws IOException {
         try (var source = disk.openForReading(file)) {
-            new TreeReader(PageFile.open(source, file), null).read();
+            var pages = PageFile.open(source, file);
+            var reader = new TreeReader(pages, null);
+            reader.read();
+            return new Outline(pages.meta().end() * pages.meta().pageSize(), reader.buckets());
         }
     }
 

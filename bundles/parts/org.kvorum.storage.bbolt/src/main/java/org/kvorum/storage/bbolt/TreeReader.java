@@ -6,7 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
@@ -21,6 +23,7 @@ final class TreeReader {
     private final PageFile pages;
     private final @Nullable RecordConsumer target;
     private final PageSums sums = new PageSums();
+    private final List<Bucket> buckets = new ArrayList<>();
 
     /** For all leaves of buckets, if no target keeps their records. */
     private final byte[] buffer;
@@ -54,6 +57,11 @@ final class TreeReader {
                     "the checksum of all pages does not match that in the meta page: a page has changed since it was written");
         }
         return used;
+    }
+
+    /** Returns all buckets in order, after {@link #read}. */
+    List<Bucket> buckets() {
+        return buckets;
     }
 
     /** Returns the checksums of the pages, after {@link #read}. */
@@ -169,6 +177,7 @@ final class TreeReader {
      * @param at the position of the value in its page
      */
     private void bucket(Bucket bucket, Bytes value, int at) throws IOException, Damage {
+        buckets.add(bucket);
         var content = BucketValue.decode(value, at, bucket.name());
         if (content.inline() != null) {
             records(bucket, content.inline());

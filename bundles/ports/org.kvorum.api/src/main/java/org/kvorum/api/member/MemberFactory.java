@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.function.Consumer;
 import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -26,4 +27,11 @@ public interface MemberFactory {
      * @param parts as for a member
      */
     OfflineTools offline(PartSource parts);
+
+    /**
+     * Returns the maintenance of members that do not run.
+     *
+     * @param parts as for a member
+     */
+    OfflineMaintenance offlineMaintenance(PartSource parts);
 }

@@ -24,12 +24,24 @@ public interface SnapshotFormat {
     SnapshotImage image(StoreView view, List<Bucket> buckets);
 
     /**
-     * Checks a file like {@link #read}, but faster.
+     * Checks a file like {@link #read}, but faster, and returns its outline.
      *
      * @throws SnapshotException if the file is damaged or has another format
      * @throws IOException if it cannot be read
      */
-    void check(Disk disk, Path file) throws IOException;
+    Outline check(Disk disk, Path file) throws IOException;
+
+    /**
+     * The shape of a file.
+     *
+     * @param sizeBytes the size of the image in it, without data after that
+     * @param buckets all its buckets, also the empty ones, in byte order of their names
+     */
+    record Outline(long sizeBytes, List<Bucket> buckets) {
+        public Outline {
+            buckets = List.copyOf(buckets);
+        }
+    }
 
     /**
      * Reads all records of a file in batches of puts: buckets in byte order of their names, records in byte order of

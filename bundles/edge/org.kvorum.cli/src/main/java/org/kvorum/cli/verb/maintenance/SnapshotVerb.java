@@ -16,7 +16,7 @@ public final class SnapshotVerb {
                 Command.of(
                         Manual.of("save", "FILE", "Save the data of a member to a file")
                                 .details("""
-                                        Asks the one server that --endpoints names. The file appears when it is complete. 'etcdutl
+                                        Asks the one server that --endpoints names. The file appears when it is complete. 'kvorumutl
                                         snapshot restore' makes a data directory of it.
                                         """)
                                 .examples("""

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.offline;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.server.settings.ReleaseVersion;
+
+/** The rules of {@code etcdutl migrate}. The known versions differ only in the record that names the version. */
+final class StorageVersions {
+    /** The key of that record in the bucket {@code meta}. */
+    static final Bytes KEY = Bytes.utf8("storageVersion");
+
+    /** The version of a database without the record. */
+    static final ReleaseVersion UNRECORDED = new ReleaseVersion(3, 5);
+
+    private StorageVersions() {}
+
+    /**
+     * Returns the version of a database.
+     *
+     * @param record {@code null} if there is none
+     * @param term that of its consistent index
+     * @throws IOException if the database is older than etcd 3.5
+     */
+    static ReleaseVersion detect(@Nullable Bytes record, long term) throws IOException {
+        var recorded = ReleaseVersion.parse(record == null ? "" : record.toStringUtf8());
+        if (recorded.isEmpty() && term == 0) {
+            throw new IOException("missing term information");
+        }
+        return recorded.orElse(UNRECORDED);
+    }
+
+    /** Returns why a database cannot be migrated, in the words of etcdutl; empty if it can. */
+    static Optional<String> refusal(ReleaseVersion from, ReleaseVersion to) {
+        var own = ReleaseVersion.own();
+        var plan = "cannot create migration plan: ";
+        if (from.major() != to.major()) {
+            return Optional.of(plan + "changing major storage version is not supported");
+        }
+        if (own.compareTo(from) < 0 || own.compareTo(to) < 0) {
+            var last = own.compareTo(from) < 0 ? from : own;
+            var unknown = to.compareTo(from) < 0 ? from : new ReleaseVersion(last.major(), last.minor() + 1);
+            return Optional.of(plan + "version \"" + unknown + "\" is not supported");
+        }
+        return Optional.empty();
+    }
+}

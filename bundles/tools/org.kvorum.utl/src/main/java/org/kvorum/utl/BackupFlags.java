@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.flags.Flag;
+
+/** The flags of the commands that read a continuous backup. */
+final class BackupFlags {
+    static final Flag FROM =
+            Flag.text("from", "", "the backup, as in --backup-to of its members").taking("TARGET");
+    static final Flag TIMELINE =
+            Flag.text("timeline", "", "a timeline of 'backup list' (default: the newest)").taking("ID");
+    static final Flag IDENTITY_FILE = Flag.text("identity-file", "", "private keys of age, for an encrypted backup")
+            .taking("FILE");
+
+    private BackupFlags() {}
+
+    /**
+     * Returns the target, from {@code --from} or the first argument, followed by the other arguments.
+     *
+     * @param names of the other arguments
+     */
+    static List<String> targetAnd(Call call, String... names) {
+        var wanted = new ArrayList<>(List.of(names));
+        var words = new ArrayList<>(call.arguments());
+        if (call.values().isGiven("from")) {
+            words.add(0, call.values().text("from"));
+        } else {
+            wanted.add(0, "--from TARGET");
+        }
+        call.requireAtLeast(wanted);
+        call.requireAtMost(wanted.size());
+        return words;
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.cli.text.GoQuote;
+
+/** The data directory of a restore. Unless it is kept, all folders that did not exist before are deleted again. */
+final class NewDirectory implements Closeable {
+    private final List<Path> made = new ArrayList<>();
+    private final Path directory;
+
+    /**
+     * Creates the directory.
+     *
+     * @throws IOException as etcdutl does, if it is not empty, or if the folder of the log exists
+     */
+    NewDirectory(MemberSettings member) throws IOException {
+        directory = member.dataDirectory();
+        if (Files.exists(directory) && !isEmpty(directory)) {
+            throw new IOException("data-dir " + GoQuote.quote(directory.toString()) + " not empty or could not be read");
+        }
+        var log = member.get(Setting.WAL_DIR);
+        if (!log.isEmpty()) {
+            if (Files.exists(Path.of(log))) {
+                throw new IOException("wal-dir " + GoQuote.quote(log) + " exists");
+            }
+            made.add(Path.of(log));
+        }
+        made.add(Files.exists(directory) ? memberFolder() : directory);
+        Files.createDirectories(
+                memberFolder(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return false;
+        }
+        try (var files = Files.list(directory)) {
+            return files.findAny().isEmpty();
+        }
+    }
+
+    private Path memberFolder() {
+        return directory.resolve("member");
+    }
+
+    /** Returns the place for the database until it is restored. */
+    Path database() {
+        return memberFolder().resolve("db.part");
+    }
+
+    void keep() {
+        made.clear();
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (var folder : made) {
+            if (Files.exists(folder)) {
+                try (var files = Files.walk(folder)) {
+                    for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.kvorum.api.backup.BackupRepository.Plan;
+import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Command;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
+import org.kvorum.text.HumanSize;
+import org.kvorum.text.Moments;
+
+/** {@code restore}: any moment of a continuous backup. */
+final class RestoreVerb {
+    /** More than a cluster can have written after its last backup; the number that etcd recommends. */
+    private static final long REVISION_MARGIN = 1_000_000_000;
+
+    private RestoreVerb() {}
+
+    static Command command() {
+        return Command.of(
+                Manual.of("restore", "[TARGET]", "Make the data directory of a new member from a continuous backup")
+                        .details("""
+                                Restores exactly the state of one moment, with leases and users. Only reads the backup. TIME is
+                                a time such as 2026-03-01T14:05:00Z (without a zone: local), or how long ago, such as 10m.
+
+                                Revisions go on far above all that the old cluster had, and the past is marked as compacted, so
+                                that watchers notice. --bump-revision 0 keeps the revision and the history instead.
+
+                                All members of a cluster need the same state: the command prints the flags for the others.
+                                """)
+                        .examples("""
+                                kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1
+                                kvorumutl restore --from file:///mnt/backup --to 10m --dry-run
+                                """),
+                Tools.verb(RestoreVerb::run),
+                MemberFlags.withNewMember(
+                        BackupFlags.FROM,
+                        Flag.flag("latest", "the last moment that was backed up"),
+                        Flag.text("to", "", "the moment at this time").taking("TIME"),
+                        Flag.number("to-revision", 0, "the moment at which this revision was made"),
+                        BackupFlags.TIMELINE,
+                        BackupFlags.IDENTITY_FILE,
+                        Flag.flag("dry-run", "only show what would be restored"),
+                        Flag.of("bump-revision", Kind.COUNT, "0", "how much to add to the revision (default: see above)"),
+                        Flag.of("mark-compacted", Kind.SWITCH, "true", "cannot be turned off for a raised revision")));
+    }
+
+    private static int run(Call call, Tools tools) throws IOException {
+        var flags = call.values();
+        var target = BackupFlags.targetAnd(call).get(0);
+        var moment = moment(flags, call.execution().host().now());
+        boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
+        if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
+            throw CommandFailure.badArguments("the past is marked as compacted unless --bump-revision is 0");
+        }
+        var member = MemberFlags.newMember(flags);
+        tools.maintenance().requireRestorable(member);
+        try (var backup = tools.backup(target)) {
+            var plan = backup.plan(moment, flags.text("timeline"));
+            long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : defaultBump(plan);
+            describe(plan, bump).forEach(call.output()::line);
+            if (flags.is("dry-run")) {
+                call.output().line("Dry run: nothing was written.").flush();
+                return 0;
+            }
+            call.output().flush();
+            Position reached;
+            try (var progress = new ProgressBar(call)) {
+                reached = backup.restore(plan, member, bump, progress);
+            }
+            conclude(plan, reached, bump, member).forEach(call.output()::line);
+        }
+        call.output().flush();
+        return 0;
+    }
+
+    private static Moment moment(Values flags, Instant now) {
+        long given = Stream.of(flags.is("latest"), flags.isGiven("to"), flags.isGiven("to-revision"))
+                .filter(Boolean::booleanValue)
+                .count();
+        if (given != 1) {
+            throw CommandFailure.badArguments("name the moment with one of --latest, --to and --to-revision");
+        }
+        if (flags.isGiven("to")) {
+            try {
+                return new Moment.Time(Moments.parse(flags.text("to"), now, ZoneId.systemDefault()));
+            } catch (IllegalArgumentException e) {
+                throw CommandFailure.badArguments("--to: " + e.getMessage());
+            }
+        }
+        if (flags.isGiven("to-revision") && flags.number("to-revision") < 1) {
+            throw CommandFailure.badArguments("--to-revision must be at least 1");
+        }
+        return flags.is("latest") ? new Moment.Latest() : new Moment.Revision(flags.number("to-revision"));
+    }
+
+    /** Returns an amount that leads at least the margin above all revisions that clients may have seen. */
+    static long defaultBump(Plan plan) {
+        long lowest = plan.moment() instanceof Moment.Revision wanted
+                ? wanted.revision()
+                : plan.image().at().revision();
+        return Math.max(0, plan.lastRevision() - lowest) + REVISION_MARGIN;
+    }
+
+    private static List<String> describe(Plan plan, long bump) {
+        var lines = new ArrayList<String>();
+        lines.add("Timeline:  " + plan.timeline());
+        lines.add("Image:     " + plan.image().at().text());
+        lines.add("Log:       " + plan.chunks() + " chunks, which end with " + plan.end().text());
+        lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
+        lines.add("Revisions: "
+                + (bump == 0 ? "unchanged, with their history" : "raised by " + bump + "; the past is marked as compacted"));
+        plan.notes().forEach(note -> lines.add("Note: " + note));
+        return lines;
+    }
+
+    private static List<String> conclude(Plan plan, Position reached, long bump, MemberSettings member) {
+        var lines = new ArrayList<String>();
+        lines.add("Restored " + reached.text() + " (log index " + reached.index() + ") in " + member.dataDirectory() + ".");
+        if (bump != 0) {
+            lines.add("The new cluster begins at revision " + (reached.revision() + bump) + ".");
+        }
+        long members = Stream.of(member.get(Setting.INITIAL_CLUSTER).split(",", -1))
+                .map(pair -> pair.split("=", 2)[0])
+                .distinct()
+                .count();
+        if (members == 1) {
+            lines.add("Next: start the member on this data directory.");
+        } else {
+            var moment = plan.moment() instanceof Moment.Revision wanted
+                    ? "--to-revision " + wanted.revision()
+                    : "--to " + reached.time();
+            lines.add("Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
+            lines.add("  --timeline " + plan.timeline() + " " + moment + " --bump-revision " + bump);
+            lines.add("Each must print the same log index. Then start them all.");
+        }
+        return lines;
+    }
+}

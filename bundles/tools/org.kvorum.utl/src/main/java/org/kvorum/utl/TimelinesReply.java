@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.cli.reply.Reply;
+import org.kvorum.cli.reply.Simple;
+import org.kvorum.cli.text.Table;
+import org.kvorum.text.HumanSize;
+
+/** The output of {@code backup list}. */
+record TimelinesReply(List<Timeline> timelines) implements Reply {
+    @Override
+    public void simple(Simple simple) {
+        if (timelines.isEmpty()) {
+            simple.line("The target has no backup.");
+        }
+        for (var timeline : timelines) {
+            simple.line("Timeline " + timeline.id() + " (" + origin(timeline)
+                    + (timeline.parent().isEmpty() ? "" : " from " + timeline.parent()) + "), cluster "
+                    + Long.toHexString(timeline.clusterId()) + ", " + HumanSize.of(timeline.sizeBytes()));
+            if (timeline.spans().isEmpty()) {
+                simple.line("  no moment can be reached");
+            }
+            timeline.spans()
+                    .forEach(span -> simple.line("  reachable: from " + span.from().text() + " to " + span.to().text()));
+            timeline.images().forEach(image -> simple.line("  image: " + text(image)).line("    " + image.name()));
+            timeline.problems().forEach(problem -> simple.line("  problem: " + problem));
+        }
+    }
+
+    private static String origin(Timeline timeline) {
+        return timeline.origin().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String text(Timeline.Image image) {
+        return image.at().text() + ", " + HumanSize.of(image.sizeBytes())
+                + image.verified().map(time -> ", verified at " + time).orElse("")
+                + (image.usable() ? "" : ", marked \"do not use\"");
+    }
+
+    /** Has one row for each span. */
+    @Override
+    public Table table() {
+        var rows = new ArrayList<List<String>>();
+        for (var timeline : timelines) {
+            var problems = Integer.toString(timeline.problems().size());
+            if (timeline.spans().isEmpty()) {
+                rows.add(List.of(timeline.id(), origin(timeline), "", "", "", "", problems));
+            }
+            for (var span : timeline.spans()) {
+                rows.add(List.of(
+                        timeline.id(),
+                        origin(timeline),
+                        span.from().time().toString(),
+                        span.to().time().toString(),
+                        Long.toString(span.from().revision()),
+                        Long.toString(span.to().revision()),
+                        problems));
+            }
+        }
+        return new Table(List.of("timeline", "origin", "from", "to", "from revision", "to revision", "problems"), rows);
+    }
+
+    @Override
+    public Object json(boolean hex) {
+        return timelines.stream().map(TimelinesReply::json).toList();
+    }
+
+    private static Object json(Timeline timeline) {
+        var spans = timeline.spans().stream()
+                .map(span -> Json.object("from", Json.of(span.from()), "to", Json.of(span.to())))
+                .toList();
+        return Json.object(
+                "id", timeline.id(),
+                "origin", origin(timeline),
+                "parent", timeline.parent(),
+                "clusterId", Long.toHexString(timeline.clusterId()),
+                "sizeBytes", timeline.sizeBytes(),
+                "spans", spans,
+                "images", timeline.images().stream().map(TimelinesReply::json).toList(),
+                "problems", timeline.problems());
+    }
+
+    private static Object json(Timeline.Image image) {
+        var json = Json.object(
+                "name", image.name(), "at", Json.of(image.at()), "sizeBytes", image.sizeBytes(), "usable", image.usable());
+        image.verified().ifPresent(time -> json.put("verified", time.toString()));
+        return json;
+    }
+}
