@@ -89,6 +89,7 @@ final class HashCheck implements Duty {
     /** An older revision, of a member that is behind, at which the dispute could not be decided. */
     private long triedRevision;
 
+    private volatile boolean alone;
     private volatile boolean trusted;
     private volatile boolean confirmed;
 
@@ -140,11 +141,12 @@ final class HashCheck implements Duty {
 
     /** See {@link Repair#isTrusted}. Any thread. */
     boolean isTrusted() {
-        return trusted;
+        return trusted || alone;
     }
 
     @Override
     public void round(Situation now) {
+        alone = now.isLeader() && now.members().size() == 1;
         roundsApart = isApart(now) ? roundsApart + 1 : 0;
         if (roundsApart == ROUNDS_APART) {
             supervised.differs("after log index " + now.status().appliedIndex() + ", this member is at revision "

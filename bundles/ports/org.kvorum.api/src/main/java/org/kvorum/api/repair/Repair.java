@@ -28,7 +28,7 @@ public interface Repair {
 
     /**
      * Returns whether the running member may send its data to others: it has compared it with theirs since its start,
-     * and no doubt is left. A copy of wrong data would outvote the right one. Never blocks.
+     * and no doubt is left; or it is the only member. A copy of wrong data would outvote the right one. Never blocks.
      */
     boolean isTrusted();
 
