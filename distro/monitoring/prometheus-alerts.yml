@@ -101,7 +101,7 @@ groups:
           summary: The scrub of {{ $labels.instance }} has completed no pass for two days.
           description: Damage in data that nobody reads may stay unnoticed. Look at the member's log.
       - alert: KvorumBackupIsBehind
-        expr: kvorum_backup_lag_seconds > 60
+        expr: kvorum_backup_lag_seconds > 60 and kvorum_backup_problems > 0
         for: 5m
         labels: {severity: critical}
         annotations:

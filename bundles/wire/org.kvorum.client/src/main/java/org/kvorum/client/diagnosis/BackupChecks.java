@@ -24,10 +24,8 @@ import org.kvorum.client.diagnosis.Finding.Topic;
  * @param others the names of the members of Kvorum without it
  */
 record BackupChecks(List<Told> members, List<String> others) {
-    private static final Duration LAG_MAX = Duration.ofMinutes(1);
-
     /** After a change of the leader, nobody writes for a moment. */
-    private static final Duration LAG_WITHOUT_WRITER_MAX = Duration.ofSeconds(15);
+    private static final Duration LAG_MAX = Duration.ofSeconds(15);
 
     /** Enough for a weekly proof. */
     private static final Duration PROOF_AGE_MAX = Duration.ofDays(8);
@@ -86,29 +84,29 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         entry.getValue().size() == 1 ? entry.getValue().get(0) : "",
-                        Phrases.because("The backup has a problem", entry.getKey()),
+                        Phrases.because(entry.getValue().size() == 1 ? "It says" : "Members say", entry.getKey()),
                         "Check the target, the rights to it, and the log of " + String.join(", ", entry.getValue())
                                 + ". 'kvorumutl backup list' shows which moments can be restored."));
     }
 
-    /** A member that stands by looks into the target only now and then, so the lag of a writer counts first. */
+    /** The lag of a writer without a problem is within its {@code --backup-log-interval}. */
     private Optional<Finding> lag() {
-        var writers =
-                members.stream().filter(member -> member.status().writing()).toList();
-        boolean written = !writers.isEmpty();
-        return (written ? writers : members)
-                .stream()
-                        .map(member -> member.status().lag())
-                        .max(Comparator.naturalOrder())
-                        .filter(lag -> lag.compareTo(written ? LAG_MAX : LAG_WITHOUT_WRITER_MAX) > 0)
-                        .map(lag -> new Finding(
-                                WARNING,
-                                Topic.BACKUP,
-                                written ? writers.get(0).name() : "",
-                                (written ? "The backup" : "No member that answers writes the backup, which")
-                                        + " lacks the writes of the last " + Phrases.time(lag) + ".",
-                                "Check the target, and the logs of the members. Until the backup has caught up, keep"
-                                        + " a copy by 'snapshot save'."));
+        var writer = members.stream().filter(member -> member.status().writing()).findFirst();
+        if (writer.filter(member -> member.status().problems().isEmpty()).isPresent()) {
+            return Optional.empty();
+        }
+        var subject = writer.isPresent() ? "The backup" : "No member that answers writes the backup, which";
+        return writer.map(List::of).orElse(members).stream()
+                .map(member -> member.status().lag())
+                .max(Comparator.naturalOrder())
+                .filter(lag -> lag.compareTo(LAG_MAX) > 0)
+                .map(lag -> new Finding(
+                        WARNING,
+                        Topic.BACKUP,
+                        "",
+                        subject + " lacks the writes of the last " + Phrases.time(lag) + ".",
+                        "Check the target, and the logs of the members. Until the backup has caught up, keep a copy"
+                                + " by 'snapshot save'."));
     }
 
     private Optional<Finding> proof() {

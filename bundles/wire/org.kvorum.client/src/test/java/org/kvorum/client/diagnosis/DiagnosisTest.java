@@ -332,13 +332,15 @@ final class DiagnosisTest {
                         "a proof has failed",
                         backedUp().with(2, m -> m.backupProblems = List.of("the proof has failed")),
                         "DEGRADED 1; WARNING BACKUP m2",
-                        "problem: the proof has failed."),
+                        "It says: the proof has failed."),
                 row(
                         "the writer is behind",
-                        backedUp().with(1, m -> m.lag = Duration.ofMinutes(3)),
-                        "DEGRADED 1; WARNING BACKUP m1",
+                        backedUp()
+                                .with(1, m -> m.lag = Duration.ofMinutes(3))
+                                .with(1, m -> m.backupProblems = List.of("the target is too slow")),
+                        "DEGRADED 1; WARNING BACKUP m1; WARNING BACKUP",
                         "the last 3 minutes"),
-                row("an old look of another", backedUp().with(2, m -> m.lag = Duration.ofMinutes(3)), "HEALTHY 1", ""),
+                row("a long interval", backedUp().all(m -> m.lag = Duration.ofMinutes(3)), "HEALTHY 1", ""),
                 row("the writer changes", backedUp().all(m -> m.writing = false), "HEALTHY 1", ""),
                 row(
                         "nobody writes",
