@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.IdleMember;
@@ -32,7 +33,6 @@ final class SelfRestore {
     private String obstacle = "";
     private long failedNanos;
     private long pauseSeconds;
-    private long loggedNanos;
 
     private interface Action {
         void run() throws IOException;
@@ -63,8 +63,7 @@ final class SelfRestore {
     Optional<String> restore(InitialCluster founders) {
         return attempt("cannot restore the backup", () -> {
             LOG.warn("all founders are empty; restoring the cluster from its backup");
-            loggedNanos = context.nanos();
-            var position = member.restoreBackup(founders, this::logProgress);
+            var position = member.restoreBackup(founders, new LoggedProgress());
             context.journal()
                     .record("restore-backup", "restored " + position.text() + ", because all founders were empty");
         });
@@ -85,14 +84,24 @@ final class SelfRestore {
         }
     }
 
-    private void logProgress(String step, long doneBytes, long totalBytes) {
-        if (PROGRESS_INTERVAL.toNanos() <= context.nanos() - loggedNanos) {
-            loggedNanos = context.nanos();
-            LOG.atInfo()
-                    .addKeyValue("step", step)
-                    .addKeyValue("done-bytes", doneBytes)
-                    .addKeyValue("total-bytes", totalBytes)
-                    .log("restoring the backup");
+    private final class LoggedProgress implements BackupRepository.Progress {
+        private long loggedNanos = context.nanos();
+
+        @Override
+        public void report(String step, long doneBytes, long totalBytes) {
+            if (PROGRESS_INTERVAL.toNanos() <= context.nanos() - loggedNanos) {
+                loggedNanos = context.nanos();
+                LOG.atInfo()
+                        .addKeyValue("step", step)
+                        .addKeyValue("done-bytes", doneBytes)
+                        .addKeyValue("total-bytes", totalBytes)
+                        .log("restoring the backup");
+            }
+        }
+
+        @Override
+        public void skipped(String finding) {
+            LOG.atWarn().addKeyValue("reason", finding).log("restoring the same moment from other objects");
         }
     }
 }

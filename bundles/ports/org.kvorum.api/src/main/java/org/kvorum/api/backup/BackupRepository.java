@@ -56,7 +56,7 @@ public interface BackupRepository extends AutoCloseable {
      */
     void exclude(String image) throws IOException;
 
-    /** Ends the connections. */
+    /** Ends the connections. Any thread may call it, also again; a running call then fails soon. Never blocks. */
     @Override
     void close();
 
