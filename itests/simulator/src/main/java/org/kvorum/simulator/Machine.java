@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.Position;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Member;
@@ -34,6 +36,7 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
+import org.kvorum.backup.Backups;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.config.Host;
@@ -59,6 +62,7 @@ import org.kvorum.watch.LoopWatchHubFactory;
 
 /** A machine with a disk and, while it is running, a member. */
 final class Machine {
+    private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;
 
     /** With little memory, the applier sees this many times the bytes that wait for the engine. */
@@ -145,6 +149,22 @@ final class Machine {
         var file = Path.of("/data/backup.db");
         environment.disk().setContent(file, backup.content());
         new Offline(parts()).restore(file, settings(), 0);
+    }
+
+    /** Returns a machine that only restores. */
+    static Machine spare(Run run, SimNetwork network) {
+        return new Machine(run, network, SPARE, true, () -> List.of("--initial-cluster=m" + SPARE + "=" + World.peerUrl(SPARE)));
+    }
+
+    /** Opens the continuous backup, at a target without faults. */
+    BackupRepository readBackup() throws IOException {
+        var source = new PartList(List.of(environment, run.target.seenBy(null)));
+        return new Backups().read(SimTarget.URL, "", source, new Offline(parts()));
+    }
+
+    /** Makes the data directory from a moment of the continuous backup, with its revision. */
+    Position restore(BackupRepository backup, BackupRepository.Plan plan) throws IOException {
+        return backup.restore(plan, settings(), 0, BackupRepository.Progress.NONE);
     }
 
     String name() {
@@ -578,7 +598,7 @@ final class Machine {
                 metrics,
                 StorageEngines.of(bbolt, memory),
                 () -> null,
-                new PartList(List.of(environment)));
+                new PartList(List.of(environment, run.sabotage.on(new Backups()), run.target.seenBy(this))));
         return run.sabotage.on(parts, name);
     }
 
@@ -635,6 +655,17 @@ final class Machine {
                 "--pre-vote=" + scenario.get(Scenario.PRE_VOTE),
                 "--strict-reconfig-check=" + scenario.get(Scenario.STRICT_RECONFIG),
                 "--watch-progress-notify-interval=2s"));
+        if (scenario.hasBackup()) {
+            all.addAll(0, List.of(
+                    "--backup-to=" + SimTarget.URL,
+                    "--backup-log-interval=200ms",
+                    "--backup-image-interval=3s",
+                    "--backup-image-log-bytes=30000",
+                    "--backup-retention-log=" + Restores.RETENTION.toSeconds() + "s",
+                    "--backup-retention-age=12s",
+                    "--backup-retention-count=1",
+                    "--backup-verify-interval=" + (scenario.seed() % 2 == 0 ? "4s" : "0s")));
+        }
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());
         if (outcome instanceof Outcome.Run accepted) {
             return accepted.settings();

@@ -19,6 +19,7 @@ public final class Run {
     final Simulation simulation;
     final Trace trace;
     final Clock clock;
+    final SimTarget target;
 
     private final List<Violation> violations = new ArrayList<>();
     private History history = new HistoryRecorder().history();
@@ -30,6 +31,7 @@ public final class Run {
         this.simulation = new Simulation(scenario.seed());
         this.trace = new Trace(simulation::nanos, traced);
         this.clock = new Clock(simulation::nanos);
+        this.target = new SimTarget(this);
         simulation.setObserver(trace::step);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.server.start.Parts;
@@ -23,6 +24,11 @@ public interface Sabotage {
     /** Changes the repair of a member that is about to start. */
     default RepairFactory on(RepairFactory repairs) {
         return repairs;
+    }
+
+    /** Changes the backup of a member that is about to start. */
+    default BackupFactory on(BackupFactory backups) {
+        return backups;
     }
 
     /** Changes a member that has just started, as its clients see it. */

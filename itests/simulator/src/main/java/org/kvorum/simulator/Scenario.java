@@ -25,6 +25,15 @@ public final class Scenario {
         FORCE_NEW_CLUSTER
     }
 
+    /** The kinds of targets for a continuous backup. */
+    enum Backup {
+        NONE,
+        RELIABLE,
+        FAULTY,
+        /** Faulty, and refuses to delete. */
+        LOCKED
+    }
+
     /** The amount of data. */
     enum Data {
         /** A few keys, so that requests conflict. */
@@ -70,6 +79,9 @@ public final class Scenario {
 
     /** Whether the members have {@code --auto-repair}, and no operator mends their damage. See {@link #ofRepair}. */
     static final Choice<Boolean> AUTO_REPAIR = chance("auto-repair", 0);
+
+    /** Where the members back up to. See {@link #ofBackup}. */
+    static final Choice<Backup> BACKUP = oneOf("backup", Backup.NONE);
 
     /** The quota; 0 for the default, which no run reaches. */
     static final Choice<Integer> QUOTA_BYTES = oneOf("quota bytes", 0, 0, 0, 0, 0, 0, 96 << 10, 400 << 10);
@@ -136,6 +148,7 @@ public final class Scenario {
             PRE_VOTE,
             STRICT_RECONFIG,
             AUTO_REPAIR,
+            BACKUP,
             QUOTA_BYTES,
             LITTLE_MEMORY,
             SMALL_HEAP,
@@ -194,6 +207,18 @@ public final class Scenario {
                 .with(THINK, Duration.ofMillis(400))
                 .with(PROBE_INTERVAL, Duration.ofMillis(2000))
                 .with(DATA, dice.chance(0.05) ? usual.get(DATA) : Data.SMALL);
+    }
+
+    /** Returns the scenario of the seed for members with a continuous backup; some also repair themselves. */
+    public static Scenario ofBackup(long seed) {
+        var dice = new Dice(seed, "backup");
+        return (dice.chance(0.2) ? ofRepair(seed) : of(seed))
+                .with(BACKUP, dice.oneOf(List.of(Backup.RELIABLE, Backup.FAULTY, Backup.FAULTY, Backup.LOCKED)))
+                .with(DATA, dice.chance(0.2) ? of(seed).get(DATA) : Data.SMALL);
+    }
+
+    boolean hasBackup() {
+        return get(BACKUP) != Backup.NONE;
     }
 
     /** Returns the seed. */

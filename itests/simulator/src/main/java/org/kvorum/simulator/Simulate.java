@@ -50,6 +50,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--repair", description = "Members have --auto-repair; their data is damaged, and nobody helps.")
     private boolean repair;
 
+    @Option(names = "--backup", description = "Members back up to a faulty target, and random moments are restored.")
+    private boolean backup;
+
     private final Environment environment = new SystemEnvironment();
 
     private Simulate() {}
@@ -72,6 +75,9 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private Scenario scenario(long number) {
+        if (backup) {
+            return Scenario.ofBackup(number);
+        }
         return repair ? Scenario.ofRepair(number) : Scenario.of(number);
     }
 
@@ -142,7 +148,7 @@ public final class Simulate implements Callable<Integer> {
                         HistoryPage.near(report.history(), violation.operations(), 5), violation.operations()));
             }
         }
-        out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + " --seed "
+        out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + (backup ? " --backup" : "") + " --seed "
                 + report.scenario().seed());
         out.flush();
     }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Backup;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
@@ -65,6 +66,7 @@ final class World {
     private final Freshness freshness;
     private final Reshaping reshaping;
     private final Faults faults;
+    private final Restores restores;
 
     private HistoryRecorder recorder = new HistoryRecorder();
     private long startRevision = 1;
@@ -85,6 +87,7 @@ final class World {
         this.freshness = new Freshness(this);
         this.reshaping = new Reshaping(this);
         this.faults = new Faults(this, network, reshaping);
+        this.restores = new Restores(this, run, () -> Machine.spare(run, network));
     }
 
     /** Runs the clusters of a run until the end, or until the first violation. */
@@ -152,12 +155,16 @@ final class World {
         clients.forEach(Client::start);
         watchers.forEach(Watching::start);
         freshness.start();
+        if (scenario.hasBackup()) {
+            restores.start();
+        }
         if (scenario.get(Scenario.USERS)) {
             loop.execute(new Administrator(this)::start);
         }
     }
 
     private void suffer(Duration duration) {
+        run.target.setFaulty(scenario.get(Scenario.BACKUP) != Scenario.Backup.RELIABLE);
         loop.execute(faults::start);
         go(duration);
     }
@@ -167,6 +174,7 @@ final class World {
         loop.execute(() -> {
             trace.add(() -> "healing");
             faults.heal();
+            run.target.setFaulty(false);
         });
         go(CALM_AFTER);
         goUntil(this::isConverged, healingMax());
@@ -198,6 +206,9 @@ final class World {
             violation(
                     "watch", "not all watches get to revision " + revision() + " when all is well again: " + watchers);
         }
+        if (run.isClean() && scenario.hasBackup()) {
+            checkBackup();
+        }
         if (run.isClean()) {
             hashAll();
             machines.forEach(machine -> machine.member().ifPresent(member -> checkVoters(machine, member)));
@@ -206,6 +217,20 @@ final class World {
         }
         if (run.isClean()) {
             checkSize(dice.oneOf(machines));
+        }
+    }
+
+    /** Checks that the backup catches up, once the objects that were on their way have arrived. */
+    private void checkBackup() {
+        long revision = revision();
+        go(Restores.RETENTION);
+        if (goUntil(() -> restores.isComplete() && isOver(), healingMax())) {
+            restores.checkLatest(revision);
+        } else if (run.isClean()) {
+            var statuses = machines.stream()
+                    .flatMap(machine -> machine.member().stream())
+                    .map(member -> member.diagnostics().backup());
+            violation("backup", "the backup does not catch up when all is well again: " + statuses.toList());
         }
     }
 
@@ -271,6 +296,9 @@ final class World {
      * backup.
      */
     private World restore() throws IOException {
+        if (scenario.hasBackup()) {
+            return restoreLastMoment();
+        }
         leader().ifPresent(machine ->
                 machine.member().ifPresent(new LongReader(this, machine, Duration.ZERO)::readBackup));
         goUntil(() -> backup != null, CALM_AFTER);
@@ -286,6 +314,26 @@ final class World {
             machine.restore(source.database());
         }
         heir.inherit(this, source.revision());
+        return heir;
+    }
+
+    /** Like {@link #restore}, from the continuous backup. The new cluster has the same ids as the lost one. */
+    private World restoreLastMoment() throws IOException {
+        var plan = restores.last();
+        if (plan.isEmpty() || !run.isClean()) {
+            return this;
+        }
+        perish();
+        trace.count("restores from the continuous backup");
+        var heir = new World(run, generation + 1);
+        heir.addFounders("etcd-cluster");
+        long revision = 0;
+        for (var machine : heir.machines) {
+            try (var repository = machine.readBackup()) {
+                revision = machine.restore(repository, plan.get()).revision();
+            }
+        }
+        heir.inherit(this, revision);
         return heir;
     }
 
@@ -323,6 +371,7 @@ final class World {
         trace.add(() -> "the cluster is lost");
         machines.forEach(dice.chance(0.5) ? this::kill : this::crash);
         outside.kill();
+        run.target.nextGeneration();
     }
 
     /** Starts the members. Their first state must be one that the lost cluster has had, at this revision or later. */
@@ -471,6 +520,7 @@ final class World {
         long slack = LEASE_SLACK_NANOS + (long) (Client.TTL_SECONDS_MAX * 1e9 * drift / (1 + drift));
         var checker = new HistoryChecker(new LinearizabilityChecker(CANDIDATES_MAX), new LeaseChecker(slack));
         var history = recorder.history();
+        restores.judge(history);
         run.judged(history, checker.check(history, ends));
     }
 

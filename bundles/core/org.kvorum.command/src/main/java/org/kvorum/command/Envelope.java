@@ -30,6 +30,10 @@ public record Envelope(long requestId, String username, long authRevision, Comma
      */
     private static final int TRACE = 2000;
 
+    /** An additional field with the time of the proposal, for the backup. etcd ignores it. */
+    private static final int PROPOSED = 1999;
+
+    private static final int PROPOSED_TAG_BYTES = 2;
     private static final int TRACE_BYTES = 25;
     /** The tag and the length of the field. */
     private static final Bytes TRACE_BEGIN = Bytes.of((byte) 0x82, (byte) 0x7d, (byte) TRACE_BYTES);
@@ -45,15 +49,16 @@ public record Envelope(long requestId, String username, long authRevision, Comma
 
     /** Returns the canonical encoding. */
     public Bytes encode() {
-        return encode(Bytes.EMPTY);
+        return encode(0, Bytes.EMPTY);
     }
 
     /**
-     * Returns the canonical encoding, followed by the context of a trace.
+     * Returns the canonical encoding, followed by a time and the context of a trace.
      *
+     * @param proposedMillis the time of the proposal, since 1970; 0 for none
      * @param trace 25 bytes, or nothing
      */
-    public Bytes encode(Bytes trace) {
+    public Bytes encode(long proposedMillis, Bytes trace) {
         assert trace.isEmpty() || trace.length() == TRACE_BYTES;
         var user = Bytes.utf8(username);
         int field = command.field();
@@ -66,6 +71,7 @@ public record Envelope(long requestId, String username, long authRevision, Comma
                 + WireWriter.varintSize(requestId)
                 + user.length()
                 + WireWriter.varintSize(authRevision)
+                + (proposedMillis == 0 ? 0 : PROPOSED_TAG_BYTES + WireWriter.varintSize(proposedMillis))
                 + trace.length()
                 + WireWriter.VARINT_BYTES_MAX);
         if (field < HEADER) {
@@ -75,7 +81,17 @@ public record Envelope(long requestId, String username, long authRevision, Comma
         if (field > HEADER) {
             command.writeTo(out.beginMessage(field, size));
         }
-        return out.bytes(TRACE, trace).toBytes();
+        return out.varint(PROPOSED, proposedMillis).bytes(TRACE, trace).toBytes();
+    }
+
+    /** Returns the time of the proposal in an encoded envelope, in milliseconds since 1970; 0 if it has none. */
+    public static long proposedMillis(Bytes message) {
+        for (var in = new WireReader(message); in.next(); in.skip()) {
+            if (in.tag() == VARINT + PROPOSED) {
+                return in.varint();
+            }
+        }
+        return 0;
     }
 
     /** Returns the context of the trace of an encoded envelope; empty if it has none. */

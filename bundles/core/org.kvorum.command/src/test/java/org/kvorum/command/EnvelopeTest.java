@@ -23,7 +23,9 @@ class EnvelopeTest {
     void aTraceIsFoundWithoutDecodingAndChangesNothing(Command command) {
         var trace = Bytes.wrap(new byte[25]);
         var plain = new Envelope(7, "alice", 3, command).encode();
-        var traced = new Envelope(7, "alice", 3, command).encode(trace);
+        var traced = new Envelope(7, "alice", 3, command).encode(1_798_000_000_000L, trace);
+        assertThat(Envelope.proposedMillis(traced)).isEqualTo(1_798_000_000_000L);
+        assertThat(Envelope.proposedMillis(new Envelope(7, "", 0, command).encode())).isZero();
         assertThat(Envelope.trace(plain)).isEqualTo(Bytes.EMPTY);
         assertThat(Envelope.trace(traced)).isEqualTo(trace);
         assertThat(Envelope.decode(traced)).isEqualTo(Envelope.decode(plain));

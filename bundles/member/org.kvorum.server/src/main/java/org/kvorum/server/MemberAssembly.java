@@ -133,7 +133,7 @@ final class MemberAssembly {
         var machine = state.machine;
         raft = new RaftAssembly(runtime, data);
         storage = new StorageAssembly(runtime, parts, data, machine, raft);
-        proposer = new Proposer(runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times);
+        proposer = new Proposer(runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, backup != null);
         cluster = new ClusterAssembly(runtime, parts, data, machine.store(), raft, proposer);
 
         var admission = new Admission(state.permissions, state.policy, raft.barrier::linearizable);

@@ -29,7 +29,8 @@ public record Proposer(
         RequestIds ids,
         ConsensusLoop consensus,
         Proposals<ApplyResult> proposals,
-        RequestTimes times) {
+        RequestTimes times,
+        boolean backedUp) {
     /** Proposes a command of the member itself; completes when it is applied here. */
     public CompletableFuture<ApplyResult> propose(Command command) {
         return propose(command, Caller.process());
@@ -44,7 +45,7 @@ public record Proposer(
         var user = inLog(caller);
         var span = span(caller);
         var data = new Envelope(requestId, user.username(), user.authRevision(), command)
-                .encode(span == null ? Bytes.EMPTY : span.context());
+                .encode(proposedMillis(), span == null ? Bytes.EMPTY : span.context());
         if (runtime.options().requestBytesMax(memory) < data.length()) {
             return RequestException.failed(ErrorCode.REQUEST_TOO_LARGE);
         }
@@ -90,7 +91,12 @@ public record Proposer(
 
     private Bytes envelope(Command command) {
         var user = inLog(Caller.process());
-        return new Envelope(ids.next(), user.username(), user.authRevision(), command).encode();
+        return new Envelope(ids.next(), user.username(), user.authRevision(), command).encode(proposedMillis(), Bytes.EMPTY);
+    }
+
+    /** Only a backup needs the time of a request. The time when it is applied may be long after its answer. */
+    private long proposedMillis() {
+        return backedUp ? runtime.environment().clock().millis() : 0;
     }
 
     /**

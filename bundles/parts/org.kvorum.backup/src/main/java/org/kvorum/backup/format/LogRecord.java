@@ -14,7 +14,7 @@ import org.kvorum.raft.EntryType;
  * revision and the time (8 each), and the data. Its index follows from its place.
  *
  * @param revision the revision after the entry; 0 if it is not known
- * @param millis when the entry was applied, since 1970
+ * @param millis when the entry was proposed, or else applied, since 1970
  */
 public record LogRecord(Entry entry, long revision, long millis) {
     private static final int HEADER_BYTES = Integer.BYTES + 1 + 3 * Long.BYTES;

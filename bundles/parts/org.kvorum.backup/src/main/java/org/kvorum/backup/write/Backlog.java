@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.backup.format.LogRecord;
+import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 
 /**
  * The latest applied entries, without a gap. They are copied into blocks, so that the garbage collector has few objects
@@ -53,8 +55,7 @@ final class Backlog {
             tip = null;
         }
         nextIndex = entry.index() + 1;
-        lastMillis = Math.max(lastMillis, clock.millis());
-        var record = new LogRecord(entry, revision, lastMillis);
+        var record = new LogRecord(entry, revision, millisOf(entry));
         record.writeTo(room(entry.index(), record.sizeBytes()));
         if (!entry.data().isEmpty()) {
             tip = record;
@@ -67,6 +68,20 @@ final class Backlog {
             // An empty entry changes nothing, so its revision is also that of the entry before it.
             tip = new LogRecord(tip.entry(), revision, tip.millis());
         }
+    }
+
+    /**
+     * Returns the latest time at which this entry or an earlier one was proposed. That is before its answer, and not
+     * before its request. An entry from a member without a backup, such as an etcd, has no time: it gets the present one.
+     */
+    private long millisOf(Entry entry) {
+        long now = clock.millis();
+        if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
+            long proposed = Envelope.proposedMillis(entry.data());
+            // A clock that is ahead, here or elsewhere, must not spoil later times.
+            lastMillis = proposed <= 0 ? now : Math.min(now, Math.max(lastMillis, proposed));
+        }
+        return lastMillis == 0 ? now : lastMillis;
     }
 
     private ByteBuffer room(long index, int size) {

@@ -39,7 +39,7 @@ final class Imager {
     private boolean mayDelete = true;
 
     /** The state of the member when its image was made. */
-    private record Taken(Position at, long compactRevision) {}
+    private record Taken(Position at, long compactRevision, boolean hasKeys) {}
 
     Imager(Context context, Catalog catalog, EventLoop loop) {
         this.context = context;
@@ -53,7 +53,7 @@ final class Imager {
         var taken = new AtomicReference<Optional<Taken>>(Optional.empty());
         Runnable note = () -> taken.set(context.backlog()
                 .tip(context.member().status().appliedIndex())
-                .map(tip -> new Taken(new Position(tip.index(), store.revision(), tip.time()), store.compactRevision())));
+                .map(tip -> new Taken(new Position(tip.index(), store.revision(), tip.time()), store.compactRevision(), store.keys() > 0)));
         return context.source().image(note).thenCompose(image -> {
             open.set(image);
             if (closed) {
@@ -97,6 +97,10 @@ final class Imager {
     private OptionalInt hash(Taken state) {
         var store = context.member().keys().store();
         long revision = state.at.revision();
+        if (!state.hasKeys && state.compactRevision > 0) {
+            // Without keys, etcd's hash depends on how far the compaction has come.
+            return OptionalInt.empty();
+        }
         // For the revision of a compaction, the store answers with the hash from before it.
         return store.hashKv(revision == state.compactRevision ? 0 : revision) instanceof KvHash.Value value
                         && value.hashRevision() == revision

@@ -10,7 +10,10 @@ public sealed interface Moment {
     /** The last moment that was backed up. */
     record Latest() implements Moment {}
 
-    /** After all entries that were applied up to this time, by the clock of the member that backed them up. */
+    /**
+     * After all writes that were answered before this time, and before all that were asked for after it, by the clocks
+     * of the members. A write through a member without a backup counts from when the backup has seen it.
+     */
     record Time(Instant time) implements Moment {}
 
     /** Directly after the entry that made this revision. */

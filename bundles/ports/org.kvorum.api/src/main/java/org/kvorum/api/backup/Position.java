@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param index the last log entry before it
  * @param revision the revision after that entry; 0 if that is not known
- * @param time when that entry was applied, to the millisecond
+ * @param time the time of that entry, to the millisecond; see {@link Moment.Time}
  */
 public record Position(long index, long revision, Instant time) {
     /** Returns the revision and the time, for people. */
