@@ -60,6 +60,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup.s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup.contract</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.exceptionfactory.jagged</groupId>
+      <artifactId>jagged-x25519</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
@@ -161,11 +176,31 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The class path for the command `chaos`. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- The S3 server runs as a process: it brings its own gRPC and SDK, so it must not be on the class path. -->
+          <execution>
+            <id>s3proxy</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.gaul</groupId>
+                  <artifactId>s3proxy</artifactId>
+                  <version>${s3proxy.version}</version>
+                  <classifier>jar-with-dependencies</classifier>
+                  <destFileName>s3proxy.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+          <!-- The class path for the command `chaos`. -->
           <execution>
             <id>classpath</id>
             <phase>process-test-classes</phase>

@@ -88,13 +88,28 @@ final class MixedCluster implements AutoCloseable {
                 .collect(Collectors.joining(","));
     }
 
+    /** Adds a member that stays a learner, starts it, and waits until it serves clients. */
+    MixedMember joinAsLearner(Kind kind) {
+        var asked = leader();
+        var member = next(kind);
+        startLearner(asked, member);
+        member.awaitReady();
+        return member;
+    }
+
+    /** Returns the id of the learner. */
+    private long startLearner(MixedMember asked, MixedMember member) {
+        long id = Waiting.until(
+                "a learner is added", () -> asked.admin().addMember(member.peerUrl(), true), added -> true);
+        spawn(member, "existing");
+        return id;
+    }
+
     /** Adds a learner, starts it, waits until it has caught up, and promotes it. */
     MixedMember join(Kind kind) throws Exception {
         var asked = leader();
         var member = next(kind);
-        long id = Waiting.until(
-                "a learner is added", () -> asked.admin().addMember(member.peerUrl(), true), added -> true);
-        spawn(member, "existing");
+        long id = startLearner(asked, member);
         Waiting.until(
                 member + " is promoted",
                 () -> {

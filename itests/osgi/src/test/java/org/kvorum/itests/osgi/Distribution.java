@@ -37,6 +37,11 @@ final class Distribution {
         return jars("platform");
     }
 
+    /** Returns the bundles of the backup. */
+    static List<Path> backup() {
+        return jars("backup");
+    }
+
     private static List<Path> jars(String folder) {
         try (var files = Files.list(home().resolve(folder))) {
             return files.filter(file -> file.toString().endsWith(".jar"))

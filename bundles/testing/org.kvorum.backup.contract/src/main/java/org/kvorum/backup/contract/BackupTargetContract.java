@@ -84,7 +84,7 @@ public abstract class BackupTargetContract {
 
     @Test
     void anotherStoreReadsWhatWasWritten() throws IOException {
-        var names = List.of("o", "f/o", "f/g/o", "f/g/-Az_09.x", "f/g/" + "n".repeat(220));
+        var names = List.of("o", "f/o", "f/g/o", "f/g/-Az_09.x", "f/g/" + "n".repeat(210));
         try (var store = open(url("a"))) {
             for (var name : names) {
                 put(store, name, name);

@@ -10,7 +10,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Objects that are written once, whole, and never changed. A name has up to three parts with {@code /} between them; a
- * part has at most 220 letters, digits and {@code . _ -}, and does not begin with a dot.
+ * part has at most 210 letters, digits and {@code . _ -}, and does not begin with a dot.
  *
  * <p>Thread-safe. Calls block, but fail when the other side makes no progress for a minute. After a failure, a change
  * may still happen, also later. Messages of exceptions name the place and the reason, and no secret.

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.osgi;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.backup.contract.BackupTargetContract;
+import org.kvorum.itests.osgi.brought.guide.PlainTarget;
+
+/** The example of docs/extend/extension-points.md keeps the contract. */
+final class PlainTargetTest extends BackupTargetContract {
+    @TempDir
+    private Path folder;
+
+    @Override
+    protected BackupTarget target() {
+        return new PlainTarget();
+    }
+
+    @Override
+    protected String url(String name) {
+        return "plain://" + folder.resolve(name);
+    }
+
+    @Override
+    protected String unreachableUrl() throws IOException {
+        return "plain://" + Files.createFile(folder.resolve("file")).resolve("backup");
+    }
+}
