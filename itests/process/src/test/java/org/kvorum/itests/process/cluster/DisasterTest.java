@@ -122,7 +122,7 @@ class DisasterTest {
         try (var client = KvorumClient.builder().endpoints(urls).connect()) {
             while (true) {
                 try {
-                    var put = get(client.kv().put("load/" + acknowledged.get(), "v".repeat(200)));
+                    var put = get(client.keyValue().put("load/" + acknowledged.get(), "v".repeat(200)));
                     lastRevision.set(put.revision());
                     acknowledged.incrementAndGet();
                     Thread.sleep(5);
