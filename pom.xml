@@ -87,6 +87,7 @@
     <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <felix.healthcheck.version>2.0.4</felix.healthcheck.version>
     <picocli.version>4.7.7</picocli.version>
+    <diffutils.version>4.16</diffutils.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>3.8.8</xchart.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -377,6 +378,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${diffutils.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

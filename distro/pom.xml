@@ -129,6 +129,11 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.configadmin</artifactId>
       <scope>runtime</scope>
@@ -366,9 +371,10 @@
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
                 <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/ctl/picocli.jar"/>
+                <copy file="${io.github.java-diff-utils:java-diff-utils:jar}" tofile="${kvorum.home}/lib/ctl/java-diff-utils.jar"/>
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>
-                  <fileset dir="${kvorum.home}/bundle" includes="org.kvorum.api-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
+                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
                 </path>
                 <manifestclasspath property="ctl.classes" jarfile="${kvorum.home}/lib/kvorumctl.jar">
                   <classpath refid="ctl.classes"/>

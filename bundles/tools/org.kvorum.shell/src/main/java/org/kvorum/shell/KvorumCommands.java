@@ -46,12 +46,14 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=config",
             "osgi.command.function=defrag",
             "osgi.command.function=del",
+            "osgi.command.function=diff",
             "osgi.command.function=discovery",
             "osgi.command.function=doctor",
             "osgi.command.function=downgrade",
             "osgi.command.function=elect",
             "osgi.command.function=endpoint",
             "osgi.command.function=get",
+            "osgi.command.function=history",
             "osgi.command.function=lease",
             "osgi.command.function=lock",
             "osgi.command.function=member",
@@ -65,6 +67,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=storage",
             "osgi.command.function=top",
             "osgi.command.function=txn",
+            "osgi.command.function=undo",
             "osgi.command.function=user",
             "osgi.command.function=watch"
         })
@@ -162,6 +165,12 @@ public final class KvorumCommands {
         member(session, "del", words);
     }
 
+    /** Runs {@code diff}. */
+    @Descriptor("diff REV1 [REV2] [--prefix KEY] [--brief]: shows how the keys differ between two revisions")
+    public void diff(CommandSession session, String[] words) {
+        member(session, "diff", words);
+    }
+
     /** Shows the modes of discovery. */
     @Descriptor(DiscoveryVerb.USAGE)
     public void discovery(CommandSession session, String[] words) {
@@ -200,6 +209,12 @@ public final class KvorumCommands {
     @Descriptor("get KEY [RANGE_END] [--prefix] [--from-key] [--rev REVISION] [--keys-only]; more: get --help")
     public void get(CommandSession session, String[] words) {
         member(session, "get", words);
+    }
+
+    /** Runs {@code history}. */
+    @Descriptor("history KEY [--rev REVISION] [--brief]: shows how a key has changed")
+    public void history(CommandSession session, String[] words) {
+        member(session, "history", words);
     }
 
     /** Runs {@code lease grant}, {@code revoke}, {@code timetolive}, {@code list}, {@code keep-alive}. */
@@ -296,6 +311,12 @@ public final class KvorumCommands {
     @Descriptor("txn: reads a transaction from standard input; how to write it: txn --help")
     public void txn(CommandSession session, String[] words) {
         member(session, "txn", words);
+    }
+
+    /** Runs {@code undo}. */
+    @Descriptor("undo --prefix KEY --to TIME | --to-revision REVISION: brings keys back; more: undo --help")
+    public void undo(CommandSession session, String[] words) {
+        member(session, "undo", words);
     }
 
     /** Runs the commands for users. */

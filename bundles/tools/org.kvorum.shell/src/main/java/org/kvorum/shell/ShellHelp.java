@@ -23,6 +23,9 @@ final class ShellHelp {
               del KEY [--prefix]                Delete a key, or several
               txn                               Run several operations at once, depending on conditions
               watch KEY [--prefix]              Print changes until interrupted
+              history KEY                       Show how a key has changed
+              diff REV1 [REV2] [--prefix KEY]   Show how the keys differ between two revisions
+              undo --prefix KEY --to TIME       Bring keys back to an earlier moment
               lease grant|revoke|list|...       Let keys expire
               lock LOCK                         Hold a lock until interrupted
               elect ELECTION PROPOSAL           Take part in an election

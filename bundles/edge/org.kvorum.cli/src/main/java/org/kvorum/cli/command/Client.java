@@ -71,6 +71,11 @@ public final class Client implements AutoCloseable {
         return timeout;
     }
 
+    /** Returns {@code --max-request-bytes}. */
+    public int requestBytesMax() {
+        return requestBytesMax;
+    }
+
     /** Returns the client of any server, for calls without a deadline. */
     public RpcClient patient() {
         return within(PATIENT, connections.any());
@@ -134,6 +139,16 @@ public final class Client implements AutoCloseable {
      */
     public CompletableFuture<Bytes> askQuietly(String endpoint, Method method, Bytes request) {
         return track(connections.to(endpoint).call(method, request, CallOptions.within(timeout)));
+    }
+
+    /** Calls any server, without log lines: for a caller that expects errors, and explains them itself. */
+    public Bytes askQuietly(Duration time, Method method, Bytes request) {
+        return await(connections.any().call(method, request, CallOptions.within(time)));
+    }
+
+    /** Calls any server, with a deadline and without log lines. */
+    public <A> A askQuietly(Method method, Parser<A> parser, MessageLite request) {
+        return parse(parser, askQuietly(timeout, method, encode(request)));
     }
 
     /** Calls a method with a stream of responses, at one endpoint or at any. The caller closes the result. */

@@ -7,6 +7,8 @@ import java.util.List;
 enum Group {
     /** Keys and what happens to them. */
     KEYS("Keys", "put get del txn watch lease compaction"),
+    /** Earlier states of keys. */
+    PAST("The past", "history diff undo"),
     /** Coordination of programs. */
     COORDINATION("Locks and elections", "lock elect"),
     /** Members and their storage. */

@@ -46,6 +46,9 @@ final class ExamplesTest {
     private static final List<String> REFUSABLE =
             List.of("auth", "user", "role", "downgrade", "move-leader", "member promote", "member remove");
 
+    /** Commands with these words can be interrupted, but end by themselves. */
+    private static final List<String> FINITE = List.of("--once", "history", "undo");
+
     private static final Pattern REFUSED = Pattern.compile("(?m)^Error: (etcdserver|rpc error): ");
 
     private static final List<Integer> SUCCESS_OR_INTERRUPTED = List.of(0, Verb.INTERRUPTED_BY_SIGNAL);
@@ -123,7 +126,7 @@ final class ExamplesTest {
                         flags -> new PlainConnections(List.of(member.endpoint()), Optional.empty()),
                         streams,
                         new ObligingHost(),
-                        words.contains("--once") ? new Stop() : interrupting()));
+                        words.stream().anyMatch(FINITE::contains) ? new Stop() : interrupting()));
         String printed = output.toString(StandardCharsets.UTF_8);
         if (refusable && REFUSED.matcher(printed).find()) {
             return;

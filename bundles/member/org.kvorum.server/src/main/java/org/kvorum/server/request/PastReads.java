@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.request;
 
-import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -11,11 +10,9 @@ import org.kvorum.api.backup.Moment;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.server.auth.Permissions;
 import org.kvorum.server.runtime.FairExecutor;
@@ -25,7 +22,7 @@ import org.kvorum.server.times.RevisionClock;
 /**
  * Reads the past that the store does not have: the times of revisions, and keys in the backup. Thread-safe.
  *
- * @param largeReads runs what is too much work for the apply loop or for the backup's own
+ * @param largeReads hands out the table of times, so that the apply loop does not encode it
  * @param backup {@code null} without a continuous backup
  */
 public record PastReads(
@@ -37,11 +34,10 @@ public record PastReads(
         @Nullable Backup backup) {
     private static final int PAGE_PAIRS_MAX = 1000;
 
-    /** A page ends with the pair that makes it reach this size. */
-    private static final int PAGE_BYTES = 2 << 20;
-
     CompletableFuture<RevisionTimes> times() {
-        return barrier.linearizable().thenCompose(done -> clock.times()).thenApplyAsync(times -> times, this::offload);
+        return barrier.linearizable()
+                .thenCompose(done -> clock.times())
+                .thenApplyAsync(times -> times, task -> largeReads.execute(RevisionClock.class, task));
     }
 
     /** Returns the range for a page, with a limit that the member allows. */
@@ -57,43 +53,16 @@ public record PastReads(
         }
         return lifecycle.track(backup.range(moment, page)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusalOf(failure)))
-                .thenApplyAsync(
-                        rows -> {
-                            var bounded = cut(rows);
-                            // The restore may have taken minutes.
-                            Reads.require(permissions.check(page.touches(), permissions.renewed(caller)));
-                            return bounded;
-                        },
-                        this::offload));
-    }
-
-    /** All these reads share one place in the queue, so that they do not delay the reads of the store. */
-    private void offload(Runnable task) {
-        largeReads.execute(PastReads.class, task);
+                .thenApply(rows -> {
+                    // The restore may have taken minutes.
+                    Reads.require(permissions.check(page.touches(), permissions.renewed(caller)));
+                    return rows;
+                }));
     }
 
     private static Throwable refusalOf(Throwable failure) {
         return Futures.unwrap(failure) instanceof BackupException unreadable
                 ? new RequestException(ErrorCode.BACKUP_UNREADABLE, String.valueOf(unreadable.getMessage()))
                 : failure;
-    }
-
-    /** Returns the first rows, in memory. */
-    static RangeResult.Rows cut(RangeResult.Rows rows) {
-        var pairs = new ArrayList<Bytes>();
-        try {
-            long bytes = 0;
-            for (var all = rows.kvs().iterator(); bytes < PAGE_BYTES && all.hasNext(); ) {
-                var pair = all.next();
-                pairs.add(pair);
-                bytes += pair.length();
-            }
-        } finally {
-            if (rows.kvs() instanceof StoredPairs stored) {
-                stored.release();
-            }
-        }
-        return new RangeResult.Rows(
-                rows.revision(), pairs, rows.more() || pairs.size() < rows.kvs().size(), rows.count());
     }
 }

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.history;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+import org.kvorum.api.backup.Moment;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.BackupRange;
+import org.kvorum.api.member.Method;
+import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Client;
+import org.kvorum.cli.command.WatchStream;
+import org.kvorum.cli.flags.Span;
+import org.kvorum.cli.verb.history.KeysAt.Source;
+import org.kvorum.command.KeyRange;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+import org.kvorum.proto.etcdserverpb.RangeResponse;
+import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
+
+/**
+ * Asks a cluster about the past of a range of keys. Needs only the permission to read them. All methods block, and
+ * throw a {@link KvorumException} for an error.
+ */
+record Past(Call call, Span span) {
+    /** The first read of a moment restores it on the member. */
+    private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(30);
+
+    /** Returns the current revision. */
+    long currentRevision() {
+        return page(0, span.key(), 1).getHeader().getRevision();
+    }
+
+    /** Returns when the revisions were written; no times if the server keeps none, as etcd. */
+    RevisionTimes times() {
+        var client = call.client();
+        try {
+            return RevisionTimes.decode(client.askQuietly(client.timeout(), Method.REVISION_TIMES, Bytes.EMPTY));
+        } catch (KvorumException refusal) {
+            if (refusal.status() == StatusCode.UNIMPLEMENTED) {
+                return RevisionTimes.NONE;
+            }
+            throw refusal;
+        }
+    }
+
+    /** Returns the keys at a revision. */
+    KeysAt at(long revision, Source source) {
+        return new KeysAt(this, revision, source);
+    }
+
+    boolean isCompacted(long revision) {
+        return inHistory(revision, span.key(), 1).isEmpty();
+    }
+
+    /** Reads the pairs from a key on in the member's history; empty if the revision is compacted. */
+    Optional<RangeResponse> inHistory(long revision, ByteString from, long limit) {
+        try {
+            return Optional.of(page(revision, from, limit));
+        } catch (KvorumException refusal) {
+            if (refusal.code() == ErrorCode.COMPACTED) {
+                return Optional.empty();
+            }
+            throw refusal;
+        }
+    }
+
+    private RangeResponse page(long revision, ByteString from, long limit) {
+        var request = RangeRequest.newBuilder()
+                .setKey(from)
+                .setRangeEnd(span.end())
+                .setRevision(revision)
+                .setLimit(limit);
+        return call.client().askQuietly(Method.RANGE, RangeResponse.parser(), request.build());
+    }
+
+    /** Reads the pairs from a key on in the member's backup; empty if it has none. */
+    Optional<RangeResponse> inBackup(Moment moment, ByteString from, long limit) {
+        var keys = new KeyRange(Bytes.wrap(from.toByteArray()), Bytes.wrap(span.end().toByteArray()));
+        var request = new BackupRange(keys, limit, moment).encode();
+        try {
+            var response = call.client().askQuietly(BACKUP_TIMEOUT, Method.RANGE_BACKUP, request);
+            return Optional.of(Client.parse(RangeResponse.parser(), response));
+        } catch (KvorumException refusal) {
+            if (refusal.code() == ErrorCode.NO_BACKUP || refusal.status() == StatusCode.UNIMPLEMENTED) {
+                return Optional.empty();
+            }
+            throw refusal;
+        }
+    }
+
+    /** Says why the backup is needed, because that may take a while. */
+    void announceBackup(String reason) {
+        call.errors()
+                .line(reason + " Looking for a backup; to read it may take minutes.")
+                .flush();
+    }
+
+    /** Returns the oldest revision that can be read, after a compaction. Only a watch tells it, also at etcd. */
+    long compactRevision() {
+        try (var watch = watchFrom(1)) {
+            return Changes.next(watch).getCompactRevision();
+        }
+    }
+
+    /** Starts a watch. The caller closes it. */
+    WatchStream watchFrom(long revision) {
+        return new WatchStream(
+                call,
+                WatchCreateRequest.newBuilder()
+                        .setKey(span.key())
+                        .setRangeEnd(span.end())
+                        .setStartRevision(revision)
+                        .build());
+    }
+}

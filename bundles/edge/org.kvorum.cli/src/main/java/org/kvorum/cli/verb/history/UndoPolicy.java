@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.history;
+
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import org.kvorum.cli.verb.history.Step.Action;
+
+/**
+ * Decides what an undo does with a key that differs.
+ *
+ * @param onlyDeleted whether to leave alone all keys that exist now
+ * @param withoutLease whether to write a key whose lease is gone, without one
+ * @param leaseLives tells whether a lease still exists
+ */
+record UndoPolicy(boolean onlyDeleted, boolean withoutLease, LongPredicate leaseLives) {
+    /** Returns the step for a difference from the old state to the current one; empty if there is nothing to do. */
+    Optional<Step> stepFor(Difference difference) {
+        var old = difference.first();
+        var current = difference.second();
+        if (onlyDeleted && current != null) {
+            return Optional.empty();
+        }
+        if (old == null) {
+            return Optional.of(new Step(Action.DELETE, difference, 0));
+        }
+        var write = current == null ? Action.PUT_BACK : Action.CHANGE;
+        if (old.getLease() == 0 || leaseLives.test(old.getLease())) {
+            return Optional.of(new Step(write, difference, old.getLease()));
+        }
+        if (current != null && current.getValue().equals(old.getValue())) {
+            // Its owner has written it again with a new lease, or an earlier undo without one.
+            return Optional.empty();
+        }
+        return Optional.of(new Step(withoutLease ? write : Action.SKIP, difference, 0));
+    }
+}

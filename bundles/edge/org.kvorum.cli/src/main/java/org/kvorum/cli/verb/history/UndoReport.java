@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.history;
+
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.kvorum.cli.command.Bar;
+import org.kvorum.cli.command.Call;
+import org.kvorum.cli.verb.history.Step.Action;
+import org.kvorum.cli.verb.history.UndoWriter.Outcome;
+
+/** Prints the plan, the progress and the result of an undo, and counts them. Not thread-safe. */
+final class UndoReport {
+    /** More keys of one kind would push the others out of sight. */
+    private static final int LISTED_MAX = 50;
+
+    private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Call call;
+    private final boolean listsAll;
+    private final Map<Action, Long> planned = new EnumMap<>(Action.class);
+    private final Map<Outcome, Long> outcomes = new EnumMap<>(Outcome.class);
+    private long progressNanos;
+
+    UndoReport(Call call, boolean listsAll) {
+        this.call = call;
+        this.listsAll = listsAll;
+    }
+
+    void say(String text) {
+        call.output().line(text).flush();
+    }
+
+    /** Prints a step of the plan. */
+    void planned(Step step) {
+        if (planned.merge(step.action(), 1L, Long::sum) <= LISTED_MAX || listsAll) {
+            var facts = Texts.facts(step.difference().second(), step.difference().first());
+            var lease = step.action() == Action.SKIP ? ", which is gone" : ", which is gone: written without it";
+            line(step.action().words(), step, facts + (step.lostLease() ? lease : ""));
+        }
+    }
+
+    private void line(String label, Step step, String note) {
+        say(String.format(Locale.ROOT, "  %-8s  %s (%s)", label, Texts.key(step.key(), call.hex()), note));
+    }
+
+    /** Prints the sums of the plan. */
+    void endOfPlan() {
+        planned.forEach((action, count) -> {
+            if (LISTED_MAX < count && !listsAll) {
+                say("  and " + (count - LISTED_MAX) + " more to " + action.words() + "; --dry-run lists all");
+            }
+        });
+        say(writes() == 0
+                ? "Nothing to undo."
+                : "To put back: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
+                        + ". To delete: " + count(Action.DELETE) + ".");
+        if (0 < count(Action.SKIP)) {
+            say("Skipping " + Texts.keys(count(Action.SKIP)) + " whose lease is gone; --without-lease writes such keys.");
+        }
+        if (0 < count(Action.CHANGE) + count(Action.DELETE)) {
+            say("To change and to delete takes back newer writes; --only-deleted keeps them.");
+        }
+    }
+
+    /** Returns the number of planned steps that write. */
+    long writes() {
+        return count(Action.PUT_BACK) + count(Action.CHANGE) + count(Action.DELETE);
+    }
+
+    private long count(Action action) {
+        return planned.getOrDefault(action, 0L);
+    }
+
+    long count(Outcome outcome) {
+        return outcomes.getOrDefault(outcome, 0L);
+    }
+
+    /** Returns the bar for the writes, which begin now. The caller closes it. */
+    Bar beginWriting() {
+        progressNanos = call.nanoTime();
+        return new Bar(call, writes());
+    }
+
+    /** Prints a step that was not written, or else the progress. */
+    void ended(Step step, Outcome outcome, Bar bar) {
+        outcomes.merge(outcome, 1L, Long::sum);
+        switch (outcome) {
+            case DONE -> progress(bar);
+            case LEASE_ENDED -> line("skipped", step, "its lease has ended meanwhile");
+            case CONFLICT -> line("conflict", step, "somebody has changed it meanwhile");
+            case TOO_LARGE -> line("refused", step, "too large for the member's --max-request-bytes");
+        }
+    }
+
+    private void progress(Bar bar) {
+        long done = Math.min(count(Outcome.DONE), writes());
+        if (call.execution().host().isTerminal()) {
+            bar.show(done);
+        } else if (PROGRESS_INTERVAL_NANOS <= call.nanoTime() - progressNanos) {
+            progressNanos = call.nanoTime();
+            say(done + " of " + Texts.keys(writes()));
+        }
+    }
+}

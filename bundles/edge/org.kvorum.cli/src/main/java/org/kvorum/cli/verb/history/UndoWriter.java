@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.verb.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.Method;
+import org.kvorum.cli.command.Client;
+import org.kvorum.cli.verb.history.Step.Action;
+import org.kvorum.proto.etcdserverpb.RangeRequest;
+import org.kvorum.proto.etcdserverpb.RequestOp;
+import org.kvorum.proto.etcdserverpb.TxnRequest;
+import org.kvorum.proto.etcdserverpb.TxnResponse;
+
+/**
+ * Writes the steps of an undo in transactions. Each key is compared with the revision at which it was shown. A server
+ * does not tell its limits for a transaction, so this begins with etcd's defaults and halves what is refused. Not
+ * thread-safe; methods throw a {@link KvorumException} for other errors.
+ */
+final class UndoWriter {
+    private static final int OPS_MAX = 128;
+    private static final int BYTES_MAX = 1 << 20;
+
+    /** The bytes of a step in a transaction besides keys and value, at most. */
+    private static final int STEP_OVERHEAD_BYTES = 64;
+
+    /** A key is in the compare, in the write, and in the read of the other branch. */
+    private static final int KEY_COPIES = 3;
+
+    /** The ends of a step. */
+    enum Outcome {
+        /** The key is as it was. */
+        DONE,
+        /** Its lease has ended since it was shown. */
+        LEASE_ENDED,
+        /** Somebody has changed it since it was shown. */
+        CONFLICT,
+        /** The server refuses a request of its size. */
+        TOO_LARGE
+    }
+
+    private final Client client;
+    private final UndoPolicy policy;
+    private final LivingLeases leases;
+    private final BiConsumer<Step, Outcome> outcomes;
+    private final List<Step> waiting = new ArrayList<>();
+    private long waitingBytes;
+    private int opsMax = OPS_MAX;
+    private long bytesMax;
+
+    /**
+     * Creates a writer.
+     *
+     * @param leases those that the policy asks
+     * @param outcomes hears of each step once
+     */
+    UndoWriter(Client client, UndoPolicy policy, LivingLeases leases, BiConsumer<Step, Outcome> outcomes) {
+        this.client = client;
+        this.policy = policy;
+        this.leases = leases;
+        this.outcomes = outcomes;
+        this.bytesMax = Math.min(BYTES_MAX, client.requestBytesMax());
+    }
+
+    /** Adds a step that writes. Sends the earlier ones if it does not fit into their transaction. */
+    void add(Step step) {
+        if (opsMax <= waiting.size() || bytesMax < waitingBytes + bytesOf(step)) {
+            flush();
+        }
+        waiting.add(step);
+        waitingBytes += bytesOf(step);
+    }
+
+    /** Sends the steps that wait. */
+    void flush() {
+        var steps = List.copyOf(waiting);
+        waiting.clear();
+        waitingBytes = 0;
+        write(steps);
+    }
+
+    private static long bytesOf(Step step) {
+        var old = step.difference().first();
+        return (long) KEY_COPIES * step.key().size() + (old == null ? 0 : old.getValue().size()) + STEP_OVERHEAD_BYTES;
+    }
+
+    private void write(List<Step> steps) {
+        if (steps.isEmpty()) {
+            return;
+        }
+        TxnResponse response;
+        try {
+            response = client.askQuietly(Method.TXN, TxnResponse.parser(), transaction(steps));
+        } catch (KvorumException refusal) {
+            refused(steps, refusal);
+            return;
+        }
+        if (response.getSucceeded()) {
+            steps.forEach(step -> outcomes.accept(step, Outcome.DONE));
+        } else {
+            write(withoutConflicts(steps, response));
+        }
+    }
+
+    /** If a compare fails, the other branch tells which ones. */
+    private static TxnRequest transaction(List<Step> steps) {
+        var txn = TxnRequest.newBuilder();
+        for (var step : steps) {
+            var read = RangeRequest.newBuilder().setKey(step.key()).setKeysOnly(true);
+            txn.addCompare(step.guard())
+                    .addSuccess(step.write())
+                    .addFailure(RequestOp.newBuilder().setRequestRange(read));
+        }
+        return txn.build();
+    }
+
+    private List<Step> withoutConflicts(List<Step> steps, TxnResponse response) {
+        var unchanged = new ArrayList<Step>();
+        for (int i = 0; i < steps.size(); i++) {
+            var step = steps.get(i);
+            var found = response.getResponses(i).getResponseRange();
+            long revision = found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
+            if (revision == step.shownRevision()) {
+                unchanged.add(step);
+            } else {
+                outcomes.accept(step, revision == 0 && step.action() == Action.DELETE ? Outcome.DONE : Outcome.CONFLICT);
+            }
+        }
+        return unchanged;
+    }
+
+    private void refused(List<Step> steps, KvorumException refusal) {
+        boolean tooLarge = refusal.code() == ErrorCode.REQUEST_TOO_LARGE
+                || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
+        if (refusal.code() == ErrorCode.LEASE_NOT_FOUND) {
+            var again = withLivingLeases(steps);
+            if (again.equals(steps)) {
+                throw refusal;
+            }
+            write(again);
+        } else if (tooLarge && steps.size() == 1) {
+            outcomes.accept(steps.get(0), Outcome.TOO_LARGE);
+        } else if (tooLarge) {
+            bytesMax = Math.min(bytesMax, steps.stream().mapToLong(UndoWriter::bytesOf).sum() / 2);
+            writeHalves(steps);
+        } else if (refusal.code() == ErrorCode.TOO_MANY_OPS && 1 < steps.size()) {
+            opsMax = Math.min(opsMax, steps.size() / 2);
+            writeHalves(steps);
+        } else {
+            throw refusal;
+        }
+    }
+
+    private void writeHalves(List<Step> steps) {
+        write(steps.subList(0, steps.size() / 2));
+        write(steps.subList(steps.size() / 2, steps.size()));
+    }
+
+    /** Decides again, after a lease has ended. */
+    private List<Step> withLivingLeases(List<Step> steps) {
+        steps.forEach(step -> leases.doubt(step.lease()));
+        var again = new ArrayList<Step>();
+        for (var step : steps) {
+            policy.stepFor(step.difference())
+                    .filter(decided -> decided.action() != Action.SKIP)
+                    .ifPresentOrElse(again::add, () -> outcomes.accept(step, Outcome.LEASE_ENDED));
+        }
+        return again;
+    }
+}
