@@ -31,8 +31,8 @@ public interface Backup extends AutoCloseable {
      * minutes, for further calls. Checks no permission.
      *
      * @param request with the revision 0
-     * @return the rows, whose revision is that of the moment. Fails with {@link BackupException}, also while too many
-     *     such calls wait
+     * @return the first rows, a few megabytes at most and all in memory; their revision is that of the moment. Fails
+     *     with {@link BackupException}, also while too many such calls wait
      */
     CompletableFuture<RangeResult.Rows> range(Moment moment, RangeRequest request);
 

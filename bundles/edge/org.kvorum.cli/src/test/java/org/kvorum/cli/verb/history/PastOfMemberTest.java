@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,47 @@ final class PastOfMemberTest extends PastContract {
                     .contains("The time is not exact: revisions 4 to 5", "back to revision 3");
             assertThat(ctl.ok("undo --prefix untouched/ --to " + late)).doesNotContain("not exact");
             assertThat(ctl.ok("history k --rev 5")).startsWith("revision 5 between ");
+        }
+    }
+
+    @Test
+    void theBackupHasWhatIsCompacted(@TempDir Path directory) throws Exception {
+        var config = config(directory.resolve("data"))
+                .flag("backup-to", "file://" + directory.resolve("backup"))
+                .flag("backup-log-interval", "20ms");
+        Instant time;
+        String state;
+        try (var first = KvorumServer.start(config)) {
+            var ctl = ctl(first, Credentials.NONE);
+            awaitBackup(first);
+            var puts = IntStream.range(0, 100).mapToObj(i -> "put k/" + i + " v\n");
+            ctl.answering(() -> puts.collect(Collectors.joining("", "\n", "\n\n"))).ok("txn");
+            state = ctl.state("k/");
+            // The backup has its times in milliseconds.
+            Thread.sleep(3);
+            time = Instant.now();
+            ctl.ok("put k/0 changed", "del --prefix k/", "compaction 4");
+            awaitBackup(first);
+
+            assertThat(ctl.ok("diff 2 3 --brief")).endsWith("\nchanged k/0 (1 B -> 7 B)\n");
+            assertThat(ctl.ok("undo --prefix k/ --dry-run --to " + time))
+                    .contains("Revision 2 is compacted.", "To put back: 100.");
+        }
+        Files.delete(directory.resolve("data/member/kvorum/times"));
+        try (var second = KvorumServer.start(config)) {
+            var ctl = ctl(second, Credentials.NONE);
+            awaitBackup(second);
+
+            assertThat(ctl.fails(1, "undo --prefix k/ --to 2001-01-01T00:00:00Z")).contains("cannot read the backup");
+            assertThat(ctl.ok("undo --prefix k/ --yes --to " + time)).contains("back to revision 2");
+            assertThat(ctl.state("k/")).isEqualTo(state);
+        }
+    }
+
+    private static void awaitBackup(KvorumServer server) throws InterruptedException {
+        var diagnostics = server.member().diagnostics();
+        while (diagnostics.backup().lastImage().isEmpty() || !diagnostics.backup().lag().isZero()) {
+            Thread.sleep(10);
         }
     }
 
