@@ -56,5 +56,10 @@
       <artifactId>org.kvorum.storage.mvstore</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

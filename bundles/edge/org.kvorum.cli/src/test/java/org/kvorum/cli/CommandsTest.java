@@ -55,6 +55,13 @@ class CommandsTest {
     }
 
     @Test
+    void offlineCommandsPointToKvorumutl() {
+        assertThat(run("snapshot", "restore", "backup.db", "--data-dir", "m1")).isOne();
+        assertThat(run("-w", "table", "snapshot", "status", "backup.db")).isOne();
+        assertThat(errors()).contains("run 'kvorumutl snapshot restore'", "run 'kvorumutl snapshot status'");
+    }
+
+    @Test
     void unambiguousPrefixOfANameIsEnough() {
         assertThat(run("vers")).isZero();
         assertThat(output.toString(StandardCharsets.UTF_8)).startsWith("etcdctl version: 3.7.5\n");

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
+import org.slf4j.MDC;
 import org.slf4j.helpers.BasicMarkerFactory;
 
 class LineLoggerTest {
@@ -57,6 +58,15 @@ class LineLoggerTest {
                 .isEqualTo(
                         "{\"level\":\"info\"," + HEAD + "\"msg\":\"applied\",\"count\":3,\"took\":\"891.519µs\","
                                 + "\"urls\":[\"a\",\"b\"],\"ok\":true,\"nothing\":null,\"ratio\":\"NaN\",\"file\":\"member/wal\",\"more\":{\"k\":1}}\n");
+    }
+
+    @Test
+    void theDiagnosticContextAddsFields() {
+        try (var unused = MDC.putCloseable("replay-of", "db")) {
+            logger(LogLevel.INFO).info("added a user");
+        }
+
+        assertThat(written()).endsWith("\"msg\":\"added a user\",\"replay-of\":\"db\"}\n");
     }
 
     @Test

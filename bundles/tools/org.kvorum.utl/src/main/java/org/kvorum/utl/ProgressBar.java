@@ -27,6 +27,12 @@ final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
     }
 
     @Override
+    public void skipped(String damage) {
+        close();
+        call.errors().line("Warning: " + damage + ". Trying another way to the same moment.").flush();
+    }
+
+    @Override
     public void close() {
         if (bar != null) {
             bar.close();

@@ -39,6 +39,7 @@ final class ArchivesTest {
                         top + "LICENSE",
                         top + "README.md",
                         top + "bin/kvorum",
+                        top + "bin/kvorumutl",
                         top + "conf/kvorum.yml",
                         top + "docs/operate/cluster.md",
                         top + "index.xml",

@@ -114,7 +114,7 @@ final class NewMember {
         }
     }
 
-    /** etcd 3.5 reads the cluster version from there. Without one, it can start on the backup of a newer cluster. */
+    /** etcdutl writes no cluster version there: etcd 3.5 would read it, and refuse that of a newer cluster. */
     private static Bytes legacyStoreWithoutVersion(Membership membership) {
         var version = membership.clusterVersion();
         if (version.isEmpty()) {

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.utl.Outcome.fails;
+import static org.kvorum.utl.Outcome.succeeds;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.embed.KvorumServer;
+
+class RestoreTest {
+    @TempDir
+    Path folder;
+
+    private String target() {
+        return "file://" + folder.resolve("backup");
+    }
+
+    /** Backs up the values 1 and 2 of a key, at the revisions 2 and 3, in the log after an image. */
+    private void backUp() throws InterruptedException {
+        var config = Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+        try (var server = KvorumServer.start(config)) {
+            awaitListed("image: ");
+            Members.put(server, "key", "1");
+            Members.put(server, "key", "2");
+            awaitListed("to revision 3 ");
+        }
+    }
+
+    private void awaitListed(String text) throws InterruptedException {
+        while (!Outcome.of("backup", "list", target()).output().contains(text)) {
+            Thread.sleep(20);
+        }
+    }
+
+    @Test
+    void restoresTheLatestMomentAboveAllOldRevisions() throws InterruptedException {
+        backUp();
+        var data = folder.resolve("new");
+
+        assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data, "--dry-run"))
+                .contains("Dry run");
+        assertThat(data).doesNotExist();
+        assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data))
+                .contains("Restored revision 3 at ", "Next: start the member");
+
+        try (var server = KvorumServer.start(Members.in(data))) {
+            assertThat(Members.get(server, "key")).isEqualTo("2");
+            assertThat(Members.put(server, "key", "3")).isGreaterThan(1_000_000_003);
+        }
+        assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data)).contains("has data already");
+    }
+
+    @Test
+    void restoresARevisionExactly() throws InterruptedException {
+        backUp();
+        var data = folder.resolve("new");
+
+        succeeds("restore", target(), "--to-revision=2", "--bump-revision=0", "--data-dir", data);
+
+        try (var server = KvorumServer.start(Members.in(data))) {
+            assertThat(Members.get(server, "key")).isEqualTo("1");
+            assertThat(Members.put(server, "key", "3")).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void printsTheFlagsThatGiveOtherMembersTheSameState() throws InterruptedException {
+        backUp();
+        var both = List.of("restore", target(), "--initial-cluster=a=http://localhost:1,b=http://localhost:2");
+        var first = new ArrayList<Object>(both);
+        first.addAll(List.of("--latest", "--name=a", "--initial-advertise-peer-urls=http://localhost:1"));
+        first.add("--data-dir=" + folder.resolve("a"));
+        var printed = succeeds(first.toArray()).lines().filter(line -> line.startsWith("  --"));
+
+        var second = new ArrayList<Object>(both);
+        printed.forEach(line -> second.addAll(List.of(line.strip().split(" "))));
+        second.addAll(List.of("--name=b", "--initial-advertise-peer-urls=http://localhost:2"));
+        second.add("--data-dir=" + folder.resolve("b"));
+        succeeds(second.toArray());
+
+        assertThat(succeeds("snapshot", "status", folder.resolve("b")))
+                .isEqualTo(succeeds("snapshot", "status", folder.resolve("a")));
+    }
+
+    @Test
+    void listsVerifiesAndExcludes() throws InterruptedException {
+        backUp();
+        var scratch = folder.resolve("scratch");
+
+        assertThat(succeeds("backup", "list", "--from", target(), "-w", "table")).contains("TO REVISION");
+        assertThat(succeeds("backup", "verify", target(), "--scratch-dir", scratch)).contains("is verified");
+        var image = Pattern.compile("\"name\":\"([^\"]+)\"").matcher(succeeds("backup", "list", target(), "-w", "json"));
+        assertThat(image.find()).isTrue();
+        succeeds("backup", "exclude", target(), image.group(1));
+
+        assertThat(succeeds("backup", "list", target())).contains("do not use", "no moment can be reached");
+        fails(1, "restore", target(), "--latest", "--data-dir", folder.resolve("new"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "restore --latest | --from TARGET is missing",
+                "restore t | name the moment",
+                "restore t --latest --to 1m | name the moment",
+                "restore t --to noon | neither a time",
+                "restore t --to-revision 0 | at least 1",
+                "restore t --latest --mark-compacted=false | unless --bump-revision is 0",
+                "backup exclude --from t | IMAGE is missing",
+                "backup list --from t other | unexpected argument"
+            })
+    void refusesWrongArguments(String line, String text) {
+        assertThat(fails(128, (Object[]) line.split(" "))).contains(text);
+    }
+}

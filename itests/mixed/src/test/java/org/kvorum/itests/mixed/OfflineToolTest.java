@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.mixed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** kvorumutl on the data of etcd, with etcdutl as the control. */
+@WithEtcd
+class OfflineToolTest {
+    private final Path etcdutl = Kind.ETCD.tool("etcdutl");
+    private final Path kvorumutl = Kind.KVORUM.program().resolveSibling("kvorumutl");
+
+    @TempDir
+    Path directory;
+
+    private record Result(int code, String output) {}
+
+    @Test
+    void printsWhatEtcdutlPrintsAndEtcdStartsOnWhatItWrites() throws Exception {
+        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD))) {
+            var member = cluster.first(Kind.ETCD);
+            var data = directory.resolve(member.name()).resolve("data");
+            for (var words : List.of("put gone 1", "put key 1", "put key 2", "del gone", "compact 4 --physical")) {
+                etcdctl(member, words);
+            }
+            etcdctl(member, "snapshot save backup.db");
+            assertThat(run(kvorumutl, "defrag --timeout 1ms --data-dir " + data).code())
+                    .as("refuses the directory of a running etcd")
+                    .isOne();
+            member.terminate();
+
+            for (var words : List.of(
+                    "snapshot status backup.db -w table",
+                    "snapshot status backup.db -w json",
+                    "snapshot restore backup.db --mark-compacted",
+                    "hashkv backup.db --rev 4 -w fields",
+                    "hashkv backup.db --rev 2",
+                    "migrate --target-version 3.8 --data-dir " + data)) {
+                assertThat(run(kvorumutl, words)).as(words).isEqualTo(run(etcdutl, words));
+            }
+
+            succeed(kvorumutl, "defrag --data-dir " + data);
+            succeed(kvorumutl, "migrate --target-version 3.6 --data-dir " + data);
+            assertThat(succeed(etcdutl, "snapshot status " + data.resolve("member/snap/db"))).endsWith("3.6.0\n");
+            assertThat(succeed(kvorumutl, "check --data-dir " + data)).contains("consistency: ok");
+            member.restart();
+            assertThat(etcdctl(member, "get key --print-value-only")).isEqualTo("2\n");
+            member.terminate();
+
+            Files.move(data, directory.resolve("lost"));
+            var restore = "snapshot restore backup.db --bump-revision 1000 --mark-compacted --name " + member.name()
+                    + " --initial-cluster " + member.name() + "=" + member.peerUrl()
+                    + " --initial-advertise-peer-urls " + member.peerUrl() + " --data-dir ";
+            succeed(kvorumutl, restore + data);
+            succeed(etcdutl, restore + "control");
+            assertThat(succeed(kvorumutl, "hashkv " + data))
+                    .isEqualTo(succeed(etcdutl, "hashkv control/member/snap/db"));
+            member.restart();
+            assertThat(etcdctl(member, "get key -w fields")).contains("\"Revision\" : 1005", "\"Value\" : \"2\"");
+        }
+    }
+
+    private String etcdctl(MixedMember member, String words) throws Exception {
+        return succeed(
+                Kind.ETCD.tool("etcdctl"),
+                "--dial-timeout=1m --command-timeout=1m --endpoints " + member.clientUrl() + " " + words);
+    }
+
+    private String succeed(Path program, String words) throws Exception {
+        var result = run(program, words);
+        assertThat(result.code()).as(Files.readString(directory.resolve("errors"))).isZero();
+        return result.output();
+    }
+
+    private Result run(Path program, String words) throws Exception {
+        var command = new ArrayList<>(List.of(program.toAbsolutePath().toString()));
+        command.addAll(List.of(words.split(" ")));
+        var builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectError(directory.resolve("errors").toFile());
+        builder.environment().putAll(MixedMember.SHORT_LIVED);
+        var process = builder.start();
+        try {
+            var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Result(process.waitFor(), output);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}
