@@ -22,6 +22,7 @@ final class ScriptedCluster {
 
     private final Simulation simulation;
     private final SimNetwork network;
+    private final SimTarget target;
     private final List<String> arguments = new ArrayList<>();
     private final List<Machine> machines = new ArrayList<>();
 
@@ -42,6 +43,7 @@ final class ScriptedCluster {
     ScriptedCluster(Scenario scenario, Sabotage sabotage, String... flags) {
         var run = new Run(scenario, sabotage, false);
         simulation = run.simulation;
+        target = run.target;
         var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
             throw new AssertionError(cause);
         });
@@ -59,6 +61,10 @@ final class ScriptedCluster {
 
     List<Machine> machines() {
         return machines;
+    }
+
+    SimTarget target() {
+        return target;
     }
 
     /** Adds a flag for later starts; it overrides an earlier one. */

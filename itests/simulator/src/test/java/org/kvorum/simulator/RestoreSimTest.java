@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.member.Member;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyValue;
+import org.kvorum.command.RangeRequest;
+
+/** {@code --restore-if-empty}, after all three members have lost their disks. */
+final class RestoreSimTest {
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    private final ScriptedCluster cluster = new ScriptedCluster(
+            Mixture.repairs().and(Scenario.SNAPSHOT_COUNT, 10_000).of(1),
+            Sabotage.NONE,
+            "--restore-if-empty",
+            "--backup-to=" + SimTarget.URL);
+    private final Machine first = cluster.machines().get(0);
+    private final Machine second = cluster.machines().get(1);
+    private final Machine third = cluster.machines().get(2);
+    private long lastRevision;
+
+    @BeforeEach
+    void loseAllDisks() {
+        assertThat(cluster.actions("restore-backup")).as("the target was empty").isZero();
+        write("account");
+        cluster.machines().forEach(this::wipe);
+    }
+
+    @Test
+    void oneMemberRestoresAndTheOthersJoinAgainAndAgain() {
+        start(first, second, third);
+        awaitRestored("account");
+        assertThat(cluster.actions("restore-backup")).isEqualTo(1);
+
+        write("later");
+        cluster.machines().forEach(this::wipe);
+        start(first, second, third);
+        awaitRestored("account", "later");
+    }
+
+    @Test
+    void loneMemberBacksUpAndRestores() {
+        cluster.setFlag("--initial-cluster=m1=" + World.peerUrl(1));
+        start(first);
+        write("later");
+        wipe(first);
+        start(first);
+        assertRestored(cluster.leader(), "account", "later");
+    }
+
+    @Test
+    void nothingBeginsWhileAFounderIsSilentOrTheTargetIsAway() {
+        start(first, second);
+        assertNobodyRuns();
+        cluster.target().goAway("", LONG);
+        start(third);
+        assertNobodyRuns();
+        cluster.runFor(LONG);
+        awaitRestored("account");
+    }
+
+    @Test
+    void targetMayBeSlowAndFail() {
+        cluster.target().setFaulty(true);
+        start(first, second, third);
+        cluster.runFor(LONG);
+        awaitRestored("account");
+    }
+
+    @Test
+    void damagedBackupBeginsNoEmptyCluster() {
+        cluster.target().objects().replaceAll((name, content) -> name.contains("/images/") ? new byte[100] : content);
+        start(first, second, third);
+        assertNobodyRuns();
+    }
+
+    @Test
+    void membersWithoutTheFlagWaitAndJoin() {
+        start(first);
+        cluster.setFlag("--restore-if-empty=false");
+        start(second, third);
+        awaitRestored("account");
+    }
+
+    @Test
+    void oneMemberWithTheFlagKeepsTheOthersFromFounding() {
+        start(third);
+        cluster.setFlag("--restore-if-empty=false");
+        start(first, second);
+        assertNobodyRuns();
+    }
+
+    @Test
+    void restoredMemberThatIsEmptiedAgainMakesAnotherCluster() {
+        start(first, second, third);
+        long clusterId = cluster.leader().clusterId();
+        cluster.await(() -> cluster.machines().get(0).lastMembers().size() == 2);
+        wipe(first);
+        start(first);
+        awaitRestored("account");
+        assertThat(cluster.leader().clusterId()).isNotEqualTo(clusterId);
+    }
+
+    @Test
+    void emptiedFirstMemberDoesNotRestoreBesideOneWithData() {
+        start(first, second, third);
+        awaitRestored("account");
+        long clusterId = cluster.leader().clusterId();
+        wipe(first);
+        wipe(second);
+        start(first, second);
+        cluster.runFor(LONG);
+        assertThat(cluster.members()).singleElement().matches(member -> member.clusterId() == clusterId);
+    }
+
+    /** Each attempt comes one change of the disk further, and begins on the remains of the one before. */
+    @Test
+    void powerMayFailAtAnyStep() {
+        start(second, third);
+        int crashes = 0;
+        while (cluster.members().isEmpty()) {
+            if (!first.isRunning()) {
+                cluster.kill(first);
+                start(first);
+                first.crashSoon(crashes++);
+            }
+            cluster.await(() -> !cluster.members().isEmpty() || !first.isRunning());
+        }
+        first.disk().keepPower();
+        assertThat(crashes).isGreaterThan(20);
+        awaitRestored("account");
+    }
+
+    private void write(String key) {
+        assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), key, 3)))
+                .isTrue();
+        lastRevision = cluster.leader().status().revision();
+        cluster.runFor(Duration.ofSeconds(10));
+    }
+
+    private void wipe(Machine machine) {
+        cluster.kill(machine);
+        machine.setFiles(Map.of());
+    }
+
+    private static void start(Machine... machines) {
+        for (var machine : machines) {
+            assertThat(machine.start()).isEmpty();
+        }
+    }
+
+    private void assertNobodyRuns() {
+        cluster.runFor(LONG);
+        assertThat(cluster.members()).isEmpty();
+        assertThat(cluster.machines()).allMatch(machine -> machine.process().isEmpty());
+    }
+
+    private void awaitRestored(String... keys) {
+        cluster.await(() -> cluster.members().size() == 3 && cluster.actions("promote") == 2);
+        long clusterId = cluster.leader().clusterId();
+        for (var member : cluster.members()) {
+            assertThat(member.clusterId()).isEqualTo(clusterId);
+            assertRestored(member, keys);
+        }
+    }
+
+    private void assertRestored(Member member, String... keys) {
+        var store = member.keys().store();
+        assertThat(store.revision()).isGreaterThanOrEqualTo(lastRevision + 1_000_000_000);
+        assertThat(store.compactRevision()).isEqualTo(store.revision());
+        var all = (RangeResult.Rows) store.range(RangeRequest.of(Bytes.utf8("a"), Bytes.utf8("z")));
+        assertThat(all.kvs()).map(pair -> KeyValue.decode(pair).key().toStringUtf8()).containsExactly(keys);
+    }
+}
