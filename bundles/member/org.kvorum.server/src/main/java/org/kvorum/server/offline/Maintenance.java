@@ -19,7 +19,6 @@ import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.client.diagnosis.Finding;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.start.StoppedMember;
