@@ -47,6 +47,15 @@ final class ClusterSimTest {
         }
     }
 
+    @Test
+    void restoresAnyMoment() {
+        for (long seed = 1; seed <= SEEDS / 2; seed++) {
+            assertThat(Run.of(Scenario.ofBackup(seed), Sabotage.NONE, false).violations())
+                    .as("replay: itests/simulator/simulate --backup --seed " + seed)
+                    .isEmpty();
+        }
+    }
+
     static Stream<Arguments> rareEvents() {
         var alone = faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(8));
         var large = alone.and(Scenario.DATA, Scenario.Data.LARGE).and(Scenario.ASKS, Mixture.PUTS);
@@ -69,6 +78,17 @@ final class ClusterSimTest {
                                 "members that replaced themselves",
                                 "disks emptied during a repair",
                                 "repairs while another member is damaged")),
+                Arguments.of(
+                        Mixture.backups(Fault.KILL)
+                                .and(Scenario.BACKUP, Scenario.Backup.FAULTY)
+                                .and(Scenario.DISASTER, Scenario.Disaster.RESTORE),
+                        List.of(
+                                "restores of a time",
+                                "restores of a revision",
+                                "restores from the continuous backup",
+                                "lost answers of the target",
+                                "objects that arrive late",
+                                "objects of the backup deleted")),
                 Arguments.of(resizing, List.of("growths from one voter", "removals down to one voter")),
                 Arguments.of(
                         faults(Fault.IO_ERROR, Fault.RESTART)

@@ -44,6 +44,11 @@ record Mixture(LongFunction<Scenario> scenarios) {
         return faults(faults).and(Scenario.AUTO_REPAIR, true).and(Scenario.THINK, Duration.ofMillis(400));
     }
 
+    /** Returns three members with a continuous backup, with frequent faults of these kinds only. */
+    static Mixture backups(Fault... faults) {
+        return faults(faults).and(Scenario.BACKUP, Scenario.Backup.RELIABLE);
+    }
+
     /** Returns a short run of one member without faults. */
     static Mixture brief() {
         return faults().and(Scenario.MEMBERS, 1).and(Scenario.FAULTY, Duration.ofSeconds(3));

@@ -54,9 +54,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.AuthStoreFactory;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
@@ -70,6 +73,7 @@ import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.IdleMember;
@@ -104,8 +108,11 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Envelope;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
 import org.kvorum.server.start.Parts;
@@ -760,6 +767,38 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** The backup leaves out a put. */
+    BACKUP_WITHOUT_A_PUT(Mixture.backups().and(Scenario.ASKS, Mixture.PUTS)) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return entries(backups, entry -> entry.index() % 50 == 0 ? withData(entry, Bytes.EMPTY) : entry);
+        }
+    },
+
+    /** An entry counts from when the backup sees it, and not from its proposal. */
+    BACKUP_TIMED_BY_ITS_WRITER(Mixture.backups(Fault.KILL).and(Scenario.MEMBERS, 1).and(Scenario.CALM, Duration.ofMillis(300))) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return entries(
+                    backups,
+                    entry -> entry.data().isEmpty()
+                            ? entry
+                            : withData(entry, Envelope.decode(entry.data()).encode()));
+        }
+    },
+
+    /** The retention deletes the log of moments that it should keep. */
+    RETENTION_TOO_EAGER(Mixture.backups()) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+                var settings = (MemberSettings) Objects.requireNonNull(arguments[0]);
+                arguments[0] = settings.with(Setting.BACKUP_RETENTION_LOG, Duration.ofMillis(100));
+                return call.with(arguments);
+            });
+        }
+    },
+
     /** A founder that does not answer counts as one without data. */
     FOUNDED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
         @Override
@@ -924,6 +963,22 @@ enum Mutant implements Sabotage {
     }
 
     // ------------------------------------------------------------ how the parts are wrapped
+
+    /** Changes the commands that a backup is told. */
+    private static BackupFactory entries(BackupFactory backups, UnaryOperator<Entry> change) {
+        return wrap(BackupFactory.class, backups, (open, settings, opening) -> wrap(
+                Backup.class,
+                (Backup) Objects.requireNonNull(opening.with(settings)),
+                (method, arguments, call) -> method.equals("applied")
+                                && arguments[0] instanceof Entry entry
+                                && entry.type() == EntryType.NORMAL
+                        ? call.with(change.apply(entry), arguments[1])
+                        : call.with(arguments)));
+    }
+
+    private static Entry withData(Entry entry, Bytes data) {
+        return new Entry(entry.term(), entry.index(), entry.type(), data);
+    }
 
     /** Returns the answer to a heartbeat that confirms the leader for a read; {@code null} for other messages. */
     private static @Nullable Message confirmation(Message message) {

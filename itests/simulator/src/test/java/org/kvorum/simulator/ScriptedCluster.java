@@ -20,6 +20,7 @@ import org.kvorum.env.sim.Simulation;
 final class ScriptedCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private final Run run;
     private final Simulation simulation;
     private final SimNetwork network;
     private final SimTarget target;
@@ -41,7 +42,7 @@ final class ScriptedCluster {
     }
 
     ScriptedCluster(Scenario scenario, Sabotage sabotage, String... flags) {
-        var run = new Run(scenario, sabotage, false);
+        run = new Run(scenario, sabotage, false);
         simulation = run.simulation;
         target = run.target;
         var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
@@ -57,6 +58,20 @@ final class ScriptedCluster {
             assertThat(machine.start()).isEmpty();
         }
         await(() -> members().size() == 3 && members().stream().anyMatch(Member::isLeader));
+    }
+
+    SimTarget target() {
+        return run.target;
+    }
+
+    /** Returns a new machine that only restores. */
+    Machine spare() {
+        return Machine.spare(run, network);
+    }
+
+    /** Returns a machine with the files of this one, whose member starts with {@code --force-new-cluster}. */
+    Machine forced(Machine machine) {
+        return machine.forced(network);
     }
 
     List<Machine> machines() {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
+import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.snapshot.SnapshotImage;
@@ -37,6 +38,7 @@ final class Imager {
 
     private volatile boolean closed;
     private boolean mayDelete = true;
+    private Cancellable retry = () -> {};
 
     /** The state of the member when its image was made. */
     private record Taken(Position at, long compactRevision, boolean hasKeys) {}
@@ -114,6 +116,7 @@ final class Imager {
     }
 
     private void retain(TimelineName timeline) {
+        retry.cancel();
         try {
             new Retention(context, catalog).apply(timeline);
             mayDelete = true;
@@ -130,6 +133,7 @@ final class Imager {
             catalog.reset();
             if (!closed) {
                 context.problems().failed(Step.RETENTION, "delete old objects", e);
+                retry = loop.schedule(Duration.ofNanos(5 * context.options().checkNanos()), () -> retain(timeline));
             }
         }
     }

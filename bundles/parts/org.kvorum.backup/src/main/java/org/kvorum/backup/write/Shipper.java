@@ -128,6 +128,8 @@ final class Shipper {
         if (writes != writing) {
             writing = writes;
             LOG.atInfo().log(writes ? "this member writes the backup" : "another member writes the backup");
+        }
+        if (!writes) {
             context.problems().standBy();
         }
     }

@@ -50,6 +50,13 @@ final class Upkeep {
         }
         var reason = ImagePolicy.reason(recent, context.now(), context.options())
                 .or(() -> Optional.of("the last proof has found damage").filter(any -> proofFailed));
+        // An object may arrive although its call has failed, or come from another member.
+        if (reason.isEmpty()) {
+            context.problems().succeeded(Step.IMAGE);
+        }
+        if (isProven(recent)) {
+            context.problems().succeeded(Step.VERIFY);
+        }
         if (reason.isPresent() && !imaging && context.source().isTrusted()) {
             takeImage(recent.name(), reason.get());
         } else if (!verifying && isProofDue(recent)) {
@@ -82,9 +89,13 @@ final class Upkeep {
         return context.options().verifies()
                 && !recent.usable().isEmpty()
                 && !ImagePolicy.hasGap(recent)
-                && lastProof(recent)
-                        .map(last -> ImagePolicy.hasPassed(context.options().verifyInterval(), last, context.now()))
-                        .orElse(true);
+                && !isProven(recent);
+    }
+
+    private boolean isProven(Contents recent) {
+        return lastProof(recent)
+                .filter(last -> !ImagePolicy.hasPassed(context.options().verifyInterval(), last, context.now()))
+                .isPresent();
     }
 
     static Optional<Instant> lastProof(Contents recent) {

@@ -1,0 +1,350 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.BackupRepository.Progress;
+import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.checker.history.Response;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.command.Command;
+import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.PutRequest;
+
+/** The cases of the continuous backup that need a script. Most are ways in which other tools have failed. */
+final class BackupSimTest {
+    private static final Moment LATEST = new Moment.Latest();
+    private static final String[] RARE_IMAGES = {
+        "--backup-log-interval=1s",
+        "--backup-image-interval=1h",
+        "--backup-image-log-bytes=100000000",
+        "--backup-retention-log=24h",
+        "--backup-verify-interval=0s"
+    };
+
+    private ScriptedCluster cluster = start(Mixture.backups());
+
+    private static ScriptedCluster start(Mixture mixture, String... flags) {
+        var all = Stream.concat(Stream.of(RARE_IMAGES), Stream.of(flags)).toArray(String[]::new);
+        var started = new ScriptedCluster(mixture.and(Scenario.SNAPSHOT_COUNT, 10_000).of(1), Sabotage.NONE, all);
+        started.await(() -> started.leader().diagnostics().backup().lastImage().isPresent());
+        return started;
+    }
+
+    private long put(String key) {
+        return propose(new PutRequest(Bytes.utf8(key), Bytes.utf8("v"), 0, false, false, false));
+    }
+
+    private long propose(Command command) {
+        assertThat(cluster.succeeds(cluster.leader().propose(command, Caller.process()))).isTrue();
+        return cluster.leader().keys().store().revision();
+    }
+
+    /** Writes a key, and waits until it is in a chunk of its own. */
+    private long putAndWait(String key) {
+        long revision = put(key);
+        pass(2);
+        return revision;
+    }
+
+    private void pass(int seconds) {
+        cluster.runFor(Duration.ofSeconds(seconds));
+    }
+
+    private Database restore(Moment moment) throws IOException {
+        var machine = cluster.spare();
+        try (var backup = machine.readBackup()) {
+            machine.restore(backup, backup.plan(moment, ""));
+        } catch (BackupException e) {
+            assertThat(machine.environment().disk().files()).as("a failed restore leaves nothing").isEmpty();
+            throw e;
+        }
+        return new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE)));
+    }
+
+    private long revisionOf(Moment moment) throws IOException {
+        return restore(moment).state().revision();
+    }
+
+    private List<Timeline> timelines() throws IOException {
+        try (var backup = cluster.spare().readBackup()) {
+            return backup.timelines();
+        }
+    }
+
+    private List<String> objects(String folder) {
+        return cluster.target().objects().keySet().stream()
+                .filter(name -> name.contains(folder) && name.endsWith(".zst"))
+                .toList();
+    }
+
+    private String fromEnd(String folder, int back) {
+        return objects(folder).get(objects(folder).size() - 1 - back);
+    }
+
+    private void flipBit(String object) {
+        var content = Objects.requireNonNull(cluster.target().objects().get(object));
+        content[content.length / 2] ^= 1;
+    }
+
+    private Instant now() {
+        return cluster.machines().get(0).environment().clock().instant();
+    }
+
+    @Test
+    void writeIsInTheTargetWithinTheIntervalAndAnIdleClusterWritesNothing() throws IOException {
+        cluster = start(Mixture.backups(), "--backup-image-interval=30s");
+        for (int i = 0; i < 5; i++) {
+            long revision = put("k" + i);
+            pass(1);
+            assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        }
+        var before = Set.copyOf(cluster.target().objects().keySet());
+        cluster.kill(cluster.machineOf(cluster.leader()));
+        pass(100);
+        assertThat(cluster.target().objects().keySet()).as("one image for the changes").hasSize(before.size() + 1);
+        pass(100);
+        assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 1);
+    }
+
+    @Test
+    void nextLeaderWritesWhatTheLastOneHasNotAndKeepsItsTime() throws IOException {
+        long first = put("first");
+        cluster.runFor(Duration.ofMillis(5));
+        var between = now();
+        cluster.runFor(Duration.ofMillis(5));
+        long second = put("second");
+        cluster.kill(cluster.machineOf(cluster.leader()));
+        pass(5);
+        assertThat(timelines()).singleElement().satisfies(only -> assertThat(only.spans()).hasSize(1));
+        assertThat(revisionOf(LATEST)).isEqualTo(second);
+        assertThat(revisionOf(new Moment.Time(between))).isEqualTo(first);
+    }
+
+    @Test
+    void restartedClusterWritesWhatItHadNotAndKeepsItsTime() throws IOException {
+        long revision = put("k");
+        cluster.runFor(Duration.ofMillis(150));
+        var answered = now();
+        cluster.machines().forEach(cluster::kill);
+        pass(60);
+        cluster.machines().forEach(machine -> assertThat(machine.start()).isEmpty());
+        pass(10);
+        assertThat(timelines()).hasSize(1);
+        assertThat(revisionOf(new Moment.Time(answered))).isEqualTo(revision);
+    }
+
+    @Test
+    void followerWritesWhileTheLeaderCannotAndThenStandsBy() throws IOException {
+        var leader = cluster.leader();
+        cluster.target().goAway(cluster.machineOf(leader).name(), Duration.ofSeconds(30));
+        long revision = put("k");
+        pass(15);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        assertThat(leader.diagnostics().backup().problems()).singleElement().asString().contains("does not answer");
+        for (int i = 0; i < 40; i++) {
+            revision = putAndWait("k");
+        }
+        assertThat(cluster.members()).filteredOn(member -> member.diagnostics().backup().writing()).containsExactly(leader);
+        assertThat(leader.diagnostics().backup().problems()).isEmpty();
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void lostPartOfTheLogBeginsATimelineAndIsNeverPassedOver() throws IOException {
+        cluster = start(Mixture.backups().and(Scenario.SMALL_HEAP, true));
+        long last = putAndWait("k");
+        cluster.target().goAway("", Duration.ofSeconds(60));
+        for (int i = 0; i < 30; i++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "big", 60_000))).isTrue();
+        }
+        var lost = now();
+        pass(1);
+        long revision = put("k");
+        pass(90);
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.CONTINUED);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        for (var moment : List.of(new Moment.Time(lost), new Moment.Revision(last + 1))) {
+            assertThatThrownBy(() -> restore(moment))
+                    .hasMessageContaining("The last moment that can be reached is revision " + last)
+                    .hasMessageContaining("The next is revision " + revision);
+        }
+    }
+
+    @Test
+    void leasesAndUsersAreThoseOfTheMomentAndNoLeaseEndsInTheReplay() throws IOException {
+        propose(new LeaseGrantRequest(5, 77));
+        propose(new AuthCommand.UserAdd("ann", true, ""));
+        long leased = propose(new PutRequest(Bytes.utf8("k"), Bytes.utf8("v"), 77, false, false, false));
+        propose(new AuthCommand.UserDelete("ann"));
+        pass(20);
+        Function<Database, List<Bucket>> buckets = database -> assertDoesNotThrow(database::records).stream()
+                .map(WriteBatch.Write::bucket)
+                .toList();
+        var then = restore(new Moment.Revision(leased));
+        assertThat(then.state().kvs()).hasSize(1);
+        assertThat(buckets.apply(then)).contains(Bucket.LEASE, Bucket.AUTH_USERS);
+        var later = restore(LATEST);
+        assertThat(later.state()).isEqualTo(new Response.Ranged(leased + 1, List.of(), 0));
+        assertThat(buckets.apply(later)).doesNotContain(Bucket.LEASE, Bucket.AUTH_USERS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"damaged", "cut", "missing"})
+    void badChunkNamesTheLastMomentThatCanBeReached(String kind) throws IOException {
+        long good = putAndWait("a");
+        putAndWait("b");
+        putAndWait("c");
+        var object = fromEnd("/log/", 1);
+        switch (kind) {
+            case "damaged" -> flipBit(object);
+            case "cut" -> cluster.target().objects().computeIfPresent(object, (name, all) -> Arrays.copyOf(all, 9));
+            default -> cluster.target().objects().remove(object);
+        }
+        assertThatThrownBy(() -> restore(LATEST))
+                .hasMessageContaining(kind)
+                .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
+        assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
+        assertThat(revisionOf(new Moment.Revision(good))).isEqualTo(good);
+    }
+
+    private BackupRepository.Proof verify() throws IOException {
+        try (var backup = cluster.spare().readBackup()) {
+            return backup.verify("", Path.of("/scratch"), Progress.NONE);
+        }
+    }
+
+    @Test
+    void memberNoticesAMissingChunkAndWritesAnImage() throws IOException {
+        putAndWait("a");
+        long revision = putAndWait("b");
+        cluster.target().objects().remove(fromEnd("/log/", 1));
+        pass(130);
+        assertThat(objects("/images/")).hasSize(2);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void memberBeginsAgainInATargetThatWasEmptied() throws IOException {
+        long revision = putAndWait("a");
+        cluster.target().objects().clear();
+        pass(130);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void restoreGoesAroundADamagedImageAndAroundOneThatIsNewerThanItsName() throws IOException {
+        cluster = start(Mixture.backups(), "--backup-image-interval=3s");
+        long revision = 0;
+        for (int i = 0; objects("/images/").size() < 4; i++) {
+            revision = putAndWait("k" + i);
+        }
+        var objects = cluster.target().objects();
+        objects.put(fromEnd("/images/", 1), Objects.requireNonNull(objects.get(fromEnd("/images/", 0))).clone());
+        flipBit(fromEnd("/images/", 0));
+        for (long wanted = 2; wanted <= revision; wanted++) {
+            assertThat(revisionOf(new Moment.Revision(wanted))).isEqualTo(wanted);
+        }
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        assertThatThrownBy(this::verify).hasMessageContaining(fromEnd("/images/", 0));
+    }
+
+    @Test
+    void proofComparesTheHashAndADrillWritesNothing() throws IOException {
+        putAndWait("a");
+        var before = Set.copyOf(cluster.target().objects().keySet());
+        int hash = verify().hash().orElseThrow();
+        restore(LATEST);
+        assertThat(cluster.target().objects().keySet()).isEqualTo(before);
+        var image = fromEnd("/images/", 0);
+        var objects = cluster.target().objects();
+        objects.put(image.replace("_" + Integer.toUnsignedString(hash) + "_", "_7_"), objects.remove(image));
+        assertThatThrownBy(this::verify).hasMessageContaining("but the member had 7");
+    }
+
+    @Test
+    void memberReplacesAnImageThatFailsItsProof() throws IOException {
+        cluster = start(Mixture.backups(), "--backup-verify-interval=20s");
+        long revision = putAndWait("a");
+        cluster.await(() -> cluster.leader().diagnostics().backup().lastProof().isPresent());
+        flipBit(fromEnd("/images/", 0));
+        pass(200);
+        assertThat(timelines().get(0).images()).extracting(Timeline.Image::usable).containsExactly(false, true);
+        assertThat(cluster.leader().diagnostics().backup().problems()).isEmpty();
+        assertThat(verify().end().revision()).isEqualTo(revision);
+    }
+
+    @Test
+    void clusterOnOlderDisksBeginsATimelineOfItsOwn() throws IOException {
+        long shared = putAndWait("shared");
+        pass(10);
+        var copies = cluster.machines().stream().map(Machine::files).toList();
+        for (int i = 0; i < 10; i++) {
+            putAndWait("lost" + i);
+        }
+        var old = Set.copyOf(cluster.target().objects().keySet());
+        for (int i = 0; i < copies.size(); i++) {
+            cluster.kill(cluster.machines().get(i));
+            cluster.machines().get(i).setFiles(copies.get(i));
+        }
+        cluster.machines().forEach(machine -> assertThat(machine.start()).isEmpty());
+        pass(10);
+        putAndWait("new");
+        var timelines = timelines();
+        assertThat(timelines).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+        assertThat(timelines.get(1).parent()).isEqualTo(timelines.get(0).id());
+        assertThat(cluster.target().objects().keySet()).filteredOn(name -> name.startsWith(timelines.get(0).id())).allMatch(old::contains);
+        assertThat(revisionOf(LATEST)).isEqualTo(shared + 1);
+    }
+
+    @Test
+    void forcedClusterBeginsATimelineAlthoughItsLogMatches() throws IOException {
+        putAndWait("a");
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        var forced = cluster.forced(cluster.machines().get(0));
+        assertThat(forced.start()).isEmpty();
+        pass(10);
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+    }
+
+    @Test
+    void retentionKeepsItsWindowAndThinsOlderImages() throws IOException {
+        cluster = start(
+                Mixture.backups(), "--backup-image-interval=10s", "--backup-retention-log=30s", "--backup-retention-age=0s");
+        var revisions = new ArrayList<Long>();
+        for (int i = 0; i < 90; i++) {
+            revisions.add(putAndWait("k"));
+        }
+        for (long revision : revisions.subList(revisions.size() - 15, revisions.size())) {
+            assertThat(revisionOf(new Moment.Revision(revision))).isEqualTo(revision);
+        }
+        assertThat(objects("/images/")).hasSizeLessThan(11);
+        assertThat(revisionOf(new Moment.Revision(1))).as("the first image of the day").isEqualTo(1);
+        assertThatThrownBy(() -> restore(new Moment.Revision(20))).hasMessageContaining("The next is");
+    }
+}
