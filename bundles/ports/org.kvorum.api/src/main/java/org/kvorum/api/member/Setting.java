@@ -499,7 +499,7 @@ public final class Setting<T> {
     public static final Setting<Duration> BACKUP_RETENTION_AGE = duration(
             KVORUM,
             "backup-retention-age",
-            ofHours(720),
+            Duration.ofDays(30),
             "How long older images are kept: one a day for a week, then one a week; 0 for ever.");
     public static final Setting<Long> BACKUP_RETENTION_COUNT =
             count(KVORUM, "backup-retention-count", 3, "How many of the newest images are kept, whatever their age.");

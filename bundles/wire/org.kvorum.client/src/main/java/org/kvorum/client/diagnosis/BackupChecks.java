@@ -91,7 +91,8 @@ record BackupChecks(List<Told> members, List<String> others) {
 
     /** The lag of a writer without a problem is within its {@code --backup-log-interval}. */
     private Optional<Finding> lag() {
-        var writer = members.stream().filter(member -> member.status().writing()).findFirst();
+        var writer =
+                members.stream().filter(member -> member.status().writing()).findFirst();
         if (writer.filter(member -> member.status().problems().isEmpty()).isPresent()) {
             return Optional.empty();
         }
