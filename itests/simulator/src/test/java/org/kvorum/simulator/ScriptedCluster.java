@@ -60,10 +60,6 @@ final class ScriptedCluster {
         await(() -> members().size() == 3 && members().stream().anyMatch(Member::isLeader));
     }
 
-    SimTarget target() {
-        return run.target;
-    }
-
     /** Returns a new machine that only restores. */
     Machine spare() {
         return Machine.spare(run, network);

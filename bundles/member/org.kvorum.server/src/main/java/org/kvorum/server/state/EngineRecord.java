@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
@@ -40,7 +41,6 @@ public final class EngineRecord {
     private static final String FOUNDED_BY_ETCD = "etcd";
 
     private static final String IN_MAKING = FILE + ".tmp";
-    private static final int BYTES_MAX = 1024;
 
     private final Disk disk;
     private final Path directory;
@@ -131,7 +131,7 @@ public final class EngineRecord {
     }
 
     private String[] words() throws IOException {
-        return text(path()).strip().split("\\s+", 2);
+        return SmallFiles.read(disk, path()).strip().split("\\s+", 2);
     }
 
     /**
@@ -185,7 +185,7 @@ public final class EngineRecord {
         for (var name : disk.list(directory)) {
             var marker = directory.resolve(name).resolve(StoreDirectory.MARKER);
             if (disk.exists(marker)) {
-                marked.put(name, text(marker).strip().split(" ", 2)[0]);
+                marked.put(name, SmallFiles.read(disk, marker).strip().split(" ", 2)[0]);
             }
         }
         return marked;
@@ -207,20 +207,5 @@ public final class EngineRecord {
             }
         }
         return others;
-    }
-
-    private String text(Path path) throws IOException {
-        try (var file = disk.openForReading(path)) {
-            var buffer = ByteBuffer.allocate((int) Math.min(BYTES_MAX, file.size()));
-            long position = 0;
-            while (buffer.hasRemaining()) {
-                int count = file.read(buffer, position);
-                if (count < 0) {
-                    break;
-                }
-                position += count;
-            }
-            return StandardCharsets.UTF_8.decode(buffer.flip()).toString();
-        }
     }
 }

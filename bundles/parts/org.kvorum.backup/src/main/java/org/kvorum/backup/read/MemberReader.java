@@ -109,11 +109,11 @@ public final class MemberReader implements AutoCloseable {
         if (past != null && past.is(moment)) {
             return past;
         }
-        var planner = repository.planner(timeline.lineage(repository.means().catalog().timelines(), any -> true));
+        var lineage = timeline.lineage(repository.means().catalog().timelines(), any -> true);
         forget();
         var scratch = new Scratch(repository.means().environment().disk(), folder);
         try {
-            past = new Past(moment, scratch, repository.replay(planner, moment, scratch, Progress.NONE));
+            past = new Past(moment, scratch, repository.replay(lineage, moment, scratch, Progress.NONE));
             return past;
         } catch (IOException | RuntimeException e) {
             try (scratch) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.read;
 
+import org.kvorum.backup.format.StoredImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,18 +19,30 @@ import org.kvorum.backup.format.TimelineName;
  * @param timelines those to choose from, oldest first; at least one
  */
 record Planner(List<Contents> timelines) {
+    /** Returns the index from which the chunks of a timeline matter for a moment. */
+    static long firstIndex(List<StoredImage> images, Moment moment) {
+        var usable = images.stream().filter(StoredImage::isUsable).map(StoredImage::at).toList();
+        var earlier = moment instanceof Moment.Revision wanted ? new Moment.Revision(wanted.revision() - 1) : moment;
+        var before = usable.stream().filter(at -> !isAfter(at, earlier)).toList();
+        var candidates = before.isEmpty() ? usable : before;
+        // A first image may have the wanted revision itself; then no chunk is needed.
+        return candidates.isEmpty() ? 0 : candidates.get(candidates.size() - 1).index();
+    }
+
     Route route(Moment moment) throws BackupException {
-        Optional<Route> route;
+        return find(moment).orElseThrow(() -> new BackupException(refusal(moment)));
+    }
+
+    Optional<Route> find(Moment moment) {
         if (moment instanceof Moment.Time time) {
-            route = toTime(time);
-        } else if (moment instanceof Moment.Revision revision) {
-            route = toRevision(revision);
-        } else {
-            route = latest().flatMap(last -> last.newest(any -> true)
-                    .map(image -> Route.from(last, image, moment, never -> false))
-                    .filter(Route::isComplete));
+            return toTime(time);
         }
-        return route.orElseThrow(() -> new BackupException(refusal(moment)));
+        if (moment instanceof Moment.Revision revision) {
+            return toRevision(revision);
+        }
+        return latest().flatMap(last -> last.newest(any -> true)
+                .map(image -> Route.from(last, image, moment, never -> false))
+                .filter(Route::isComplete));
     }
 
     /** Returns the timeline that was written last. */

@@ -4,6 +4,7 @@ package org.kvorum.backup.read;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository;
@@ -38,21 +39,37 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public List<Timeline> timelines() throws IOException {
-        return contents(means.catalog.timelines()).stream()
+        return whole(means.catalog.timelines()).timelines().stream()
                 .map(Contents::describe)
                 .toList();
     }
 
-    private List<Contents> contents(List<TimelineName> names) throws IOException {
+    /** Lists all objects of the timelines. A day of writes has a hundred thousand. */
+    private Planner whole(List<TimelineName> names) throws IOException {
         var all = new ArrayList<Contents>();
         for (var name : names) {
             all.add(means.catalog.contents(name));
         }
-        return all;
+        return new Planner(all);
     }
 
-    /** Returns the planner for one timeline, or for all if the id is empty. */
-    private Planner planner(String timeline) throws IOException {
+    /** Lists only the chunks since the image for a moment. That is enough unless something is wrong. */
+    private Planner near(List<TimelineName> names, Moment moment) throws IOException {
+        var all = new ArrayList<Contents>();
+        for (var name : names) {
+            var images = means.catalog.images(name);
+            all.add(means.catalog.contents(name, images, Planner.firstIndex(images, moment)));
+        }
+        return new Planner(all);
+    }
+
+    private Route route(List<TimelineName> names, Moment moment) throws IOException {
+        var route = near(names, moment).find(moment);
+        return route.isPresent() ? route.get() : whole(names).route(moment);
+    }
+
+    /** Returns one timeline, or all if the id is empty. */
+    private List<TimelineName> names(String timeline) throws IOException {
         var all = means.catalog.timelines();
         if (all.isEmpty()) {
             throw new BackupException("there is no backup at " + means.catalog.url() + ": it has no timelines");
@@ -64,27 +81,25 @@ public record Repository(Means means) implements BackupRepository {
             throw new BackupException("the backup has no timeline " + timeline + "; it has "
                     + String.join(", ", all.stream().map(TimelineName::id).toList()));
         }
-        return planner(chosen);
-    }
-
-    Planner planner(List<TimelineName> names) throws IOException {
-        return new Planner(contents(names));
+        return chosen;
     }
 
     @Override
     public Plan plan(Moment moment, String timeline) throws IOException {
-        var all = planner("");
-        var route = (timeline.isEmpty() ? all : planner(timeline)).route(moment);
+        var route = route(names(timeline), moment);
+        var all = near(names(""), new Moment.Latest());
         var name = route.contents().name();
         var notes = new ArrayList<String>();
         if (moment instanceof Moment.Time time && route.end().time().isBefore(time.time())) {
             notes.add("The backup has nothing after " + route.end().text() + ".");
         }
         var lineage = name.lineage(all.timelines().stream().map(Contents::name).toList(), any -> true);
-        if (timeline.isEmpty() && lineage.size() < all.timelines().size()) {
-            notes.add("The target also has timelines that this one does not come from. See them with"
-                    + " 'kvorumutl backup list', and choose one by --timeline.");
-        }
+        all.timelines().stream()
+                .filter(other -> timeline.isEmpty() && !lineage.contains(other.name()) && other.end().isPresent())
+                .max(Comparator.comparingLong(Planner::lastRevision))
+                .ifPresent(other -> notes.add("The target also has another history, up to "
+                        + other.end().orElseThrow().text() + ". If that is the right one, add --timeline "
+                        + other.name().id() + "."));
         long lastRevision =
                 all.timelines().stream().mapToLong(Planner::lastRevision).max().orElse(0);
         return new Plan(
@@ -103,7 +118,7 @@ public record Repository(Means means) implements BackupRepository {
         var disk = means.environment.disk();
         try (var scratch = new Scratch(disk, member.dataDirectory())) {
             Position position;
-            try (var replay = replay(planner(plan.timeline()), plan.moment(), scratch, progress)) {
+            try (var replay = replay(names(plan.timeline()), plan.moment(), scratch, progress)) {
                 position = replay.position();
             }
             means.tools.restore(scratch.file(), member, bumpRevision);
@@ -113,9 +128,9 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     /** Returns the state of a moment; the caller closes it. After a damaged object, it looks for a way around it. */
-    Replay replay(Planner first, Moment moment, Scratch scratch, Progress progress) throws IOException {
-        var planner = first;
-        var route = planner.route(moment);
+    Replay replay(List<TimelineName> names, Moment moment, Scratch scratch, Progress progress) throws IOException {
+        Planner planner = null;
+        var route = route(names, moment);
         while (true) {
             means.environment.disk().delete(scratch.file());
             scratch.requireRoom(means.room(route));
@@ -123,13 +138,12 @@ public record Repository(Means means) implements BackupRepository {
             try {
                 return follow(replay);
             } catch (DamagedObjectException damage) {
-                planner = planner.without(damage.object());
-                try {
-                    route = planner.route(moment);
-                } catch (BackupException unreachable) {
-                    damage.addSuppressed(unreachable);
+                planner = (planner == null ? whole(names) : planner).without(damage.object());
+                var other = planner.find(moment);
+                if (other.isEmpty()) {
                     throw new BackupException(damage.getMessage() + ". " + planner.nearest(moment), damage);
                 }
+                route = other.get();
                 progress.skipped(String.valueOf(damage.getMessage()));
             }
         }
@@ -149,7 +163,7 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public Proof verify(String timeline, Path folder, Progress progress) throws IOException {
-        var planner = planner(timeline);
+        var planner = whole(names(timeline));
         var contents = planner.latest().orElse(planner.timelines().get(0));
         var latest = new Moment.Latest();
         try (var scratch = new Scratch(means.environment.disk(), folder)) {
