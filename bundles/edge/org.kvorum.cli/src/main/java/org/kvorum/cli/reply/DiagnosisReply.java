@@ -22,6 +22,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
     @Override
     public void simple(Simple simple) {
         simple.line(diagnosis.summary());
+        diagnosis.backup().ifPresent(simple::line);
         if (!diagnosis.members().isEmpty()) {
             simple.line("").output().text(table().framed());
         }
@@ -83,6 +84,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         var json = new LinkedHashMap<String, Object>();
         json.put("verdict", word(diagnosis.verdict()));
         json.put("summary", diagnosis.summary());
+        diagnosis.backup().ifPresent(sentence -> json.put("backup", sentence));
         json.put("failuresTolerated", diagnosis.failuresTolerated());
         json.put(
                 "members",

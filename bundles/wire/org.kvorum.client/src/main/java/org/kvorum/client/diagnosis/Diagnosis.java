@@ -11,8 +11,8 @@ import org.kvorum.api.member.RepairEvent;
  * The judgement of a cluster.
  *
  * @param verdict in one word
- * @param summary the verdict in one sentence, a second one about the failures that the cluster tolerates, and a third
- *     one if it has a backup that works
+ * @param summary the verdict in one sentence, and a second one about the failures that the cluster tolerates
+ * @param backup one sentence if the cluster has a backup that works
  * @param failuresTolerated how many more voters may fail while a majority works
  * @param members in the order of their names
  * @param findings the most urgent first
@@ -22,6 +22,7 @@ import org.kvorum.api.member.RepairEvent;
 public record Diagnosis(
         Verdict verdict,
         String summary,
+        Optional<String> backup,
         int failuresTolerated,
         List<MemberState> members,
         List<Finding> findings,
@@ -64,8 +65,8 @@ public record Diagnosis(
         int tolerated = roster.majorityWorks() ? Math.max(0, roster.working() - roster.quorum()) : 0;
         return new Diagnosis(
                 verdict,
-                summary(verdict, roster, tolerated)
-                        + backup.summary().map(sentence -> " " + sentence).orElse(""),
+                summary(verdict, roster, tolerated),
+                backup.summary(),
                 tolerated,
                 roster.members(),
                 findings,

@@ -363,6 +363,7 @@ final class DiagnosisTest {
 
         var found = new StringJoiner("; ").add(diagnosis.verdict() + " " + diagnosis.failuresTolerated());
         var text = new StringJoiner(" ").add(diagnosis.summary());
+        diagnosis.backup().ifPresent(text::add);
         for (var finding : diagnosis.findings()) {
             found.add((finding.severity() + " " + finding.topic() + " " + finding.where()).strip());
             text.add(finding.problem()).add(finding.advice());
