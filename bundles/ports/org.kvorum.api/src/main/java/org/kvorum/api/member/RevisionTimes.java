@@ -83,8 +83,8 @@ public record RevisionTimes(List<Span> spans) {
 
     /** Returns the span of a revision; empty if the revision is newer than the table. */
     public Optional<Span> of(long revision) {
-        int found = Collections.binarySearch(
-                spans, new Span(revision, 0, 0), Comparator.comparingLong(Span::lastRevision));
+        int found =
+                Collections.binarySearch(spans, new Span(revision, 0, 0), Comparator.comparingLong(Span::lastRevision));
         int index = found < 0 ? -found - 1 : found;
         return index < spans.size() ? Optional.of(spans.get(index)) : Optional.empty();
     }

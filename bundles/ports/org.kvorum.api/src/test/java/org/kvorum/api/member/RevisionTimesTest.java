@@ -24,8 +24,17 @@ final class RevisionTimesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "99, 0, 5", "100, 5, 5", "199, 5, 5", "200, 6, 6", "201, 7, 7", "299, 7, 7", "300, 7, 20", "400, 20, 20",
-        "549, 20, 21", "599, 20, 22", "600, 22, 22"
+        "99, 0, 5",
+        "100, 5, 5",
+        "199, 5, 5",
+        "200, 6, 6",
+        "201, 7, 7",
+        "299, 7, 7",
+        "300, 7, 20",
+        "400, 20, 20",
+        "549, 20, 21",
+        "599, 20, 22",
+        "600, 22, 22"
     })
     void aTimeHasARevisionOrBounds(long micros, long certain, long possible) {
         assertThat(TIMES.at(Instant.EPOCH.plusNanos(micros * 1000))).isEqualTo(new Bounds(certain, possible));
