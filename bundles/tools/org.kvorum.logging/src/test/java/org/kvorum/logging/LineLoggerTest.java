@@ -62,8 +62,11 @@ class LineLoggerTest {
 
     @Test
     void theDiagnosticContextAddsFields() {
-        try (var unused = MDC.putCloseable("replay-of", "db")) {
+        MDC.put("replay-of", "db");
+        try {
             logger(LogLevel.INFO).info("added a user");
+        } finally {
+            MDC.clear();
         }
 
         assertThat(written()).endsWith("\"msg\":\"added a user\",\"replay-of\":\"db\"}\n");

@@ -114,7 +114,8 @@ final class Replay implements OfflineState {
         if (entry.index() != index + 1) {
             throw new IOException("the log entry " + entry.index() + " does not follow " + index + " in " + name);
         }
-        try (var unused = MDC.putCloseable(LOG_FIELD, name)) {
+        MDC.put(LOG_FIELD, name);
+        try {
             machine().applier().applyEntry(entry);
             index++;
             batchBytes += entry.data().length();
@@ -124,6 +125,8 @@ final class Replay implements OfflineState {
         } catch (RuntimeException e) {
             throw new IOException(
                     "cannot apply the log entry " + entry.index() + " to " + name + ": " + e.getMessage(), e);
+        } finally {
+            MDC.remove(LOG_FIELD);
         }
     }
 
