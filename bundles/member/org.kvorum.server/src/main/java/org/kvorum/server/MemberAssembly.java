@@ -133,7 +133,8 @@ final class MemberAssembly {
         var machine = state.machine;
         raft = new RaftAssembly(runtime, data);
         storage = new StorageAssembly(runtime, parts, data, machine, raft);
-        proposer = new Proposer(runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, backup != null);
+        proposer = new Proposer(
+                runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, backup != null);
         cluster = new ClusterAssembly(runtime, parts, data, machine.store(), raft, proposer);
 
         var admission = new Admission(state.permissions, state.policy, raft.barrier::linearizable);
@@ -240,8 +241,8 @@ final class MemberAssembly {
         var machine = state.machine;
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
-        var past = new PastReads(
-                runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, backup);
+        var past =
+                new PastReads(runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, backup);
         return new Roles(
                 new KeyRequests(
                         dispatcher,

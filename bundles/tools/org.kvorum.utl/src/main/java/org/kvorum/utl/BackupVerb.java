@@ -79,10 +79,12 @@ final class BackupVerb {
         @Override
         public void simple(Simple simple) {
             var hash = proof.hash().isPresent()
-                    ? "has the recorded hash " + Integer.toUnsignedString(proof.hash().getAsInt())
+                    ? "has the recorded hash "
+                            + Integer.toUnsignedString(proof.hash().getAsInt())
                     : "is whole, but the member has recorded no hash for it";
             simple.line("The image of " + proof.image().at().text() + " " + hash + ".")
-                    .line("Applied " + proof.entries() + " log entries, up to " + proof.end().text() + ".")
+                    .line("Applied " + proof.entries() + " log entries, up to "
+                            + proof.end().text() + ".")
                     .line("The backup in timeline " + proof.timeline() + " is verified.");
         }
 

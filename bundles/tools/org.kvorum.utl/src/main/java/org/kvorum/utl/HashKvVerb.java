@@ -36,7 +36,8 @@ final class HashKvVerb {
     private static int run(Call call, Tools tools) throws IOException {
         if (call.arguments().size() != 1) {
             throw new CommandFailure(
-                    CommandFailure.ERROR, "accepts 1 arg(s), received " + call.arguments().size());
+                    CommandFailure.ERROR,
+                    "accepts 1 arg(s), received " + call.arguments().size());
         }
         var file = call.arguments().get(0);
         long revision = call.values().number("rev");

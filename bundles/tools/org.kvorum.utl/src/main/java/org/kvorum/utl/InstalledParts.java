@@ -31,7 +31,9 @@ final class InstalledParts implements PartSource {
         for (var folder : folders) {
             if (Files.isDirectory(folder)) {
                 try (var files = Files.list(folder)) {
-                    files.filter(file -> file.toString().endsWith(".jar")).sorted().forEach(plugins::add);
+                    files.filter(file -> file.toString().endsWith(".jar"))
+                            .sorted()
+                            .forEach(plugins::add);
                 }
             }
         }

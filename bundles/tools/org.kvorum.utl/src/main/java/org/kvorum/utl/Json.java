@@ -19,6 +19,12 @@ final class Json {
     }
 
     static Map<String, Object> of(Position position) {
-        return object("index", position.index(), "revision", position.revision(), "time", position.time().toString());
+        return object(
+                "index",
+                position.index(),
+                "revision",
+                position.revision(),
+                "time",
+                position.time().toString());
     }
 }

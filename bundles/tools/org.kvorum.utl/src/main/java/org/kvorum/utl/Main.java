@@ -59,7 +59,9 @@ public final class Main {
             return Optional.empty();
         }
 
-        /** The script sets {@code jdk.console=java.base}, so that newer JDKs also return a console only at a terminal. */
+        /**
+         * The script sets {@code jdk.console=java.base}, so that newer JDKs also return a console only at a terminal.
+         */
         @Override
         @SuppressWarnings("SystemConsoleNull")
         public boolean isTerminal() {

@@ -31,7 +31,8 @@ final class MemberFlags {
                                 Flag.text("data-dir", "", "data directory to make (default NAME.etcd)")
                                         .taking("FOLDER"),
                                 WAL_DIR,
-                                Flag.text("name", "default", "name of the member").taking("NAME"),
+                                Flag.text("name", "default", "name of the member")
+                                        .taking("NAME"),
                                 Flag.text("initial-cluster", "default=" + PEER_URL, "all members")
                                         .taking("LIST"),
                                 Flag.text("initial-cluster-token", "etcd-cluster", "makes the ids differ"),

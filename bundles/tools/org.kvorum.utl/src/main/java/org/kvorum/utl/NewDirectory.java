@@ -26,7 +26,8 @@ final class NewDirectory implements Closeable {
     NewDirectory(MemberSettings member) throws IOException {
         directory = member.dataDirectory();
         if (Files.exists(directory) && !isEmpty(directory)) {
-            throw new IOException("data-dir " + GoQuote.quote(directory.toString()) + " not empty or could not be read");
+            throw new IOException(
+                    "data-dir " + GoQuote.quote(directory.toString()) + " not empty or could not be read");
         }
         var log = member.get(Setting.WAL_DIR);
         if (!log.isEmpty()) {

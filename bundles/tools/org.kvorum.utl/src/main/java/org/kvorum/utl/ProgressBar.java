@@ -29,7 +29,9 @@ final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
     @Override
     public void skipped(String damage) {
         close();
-        call.errors().line("Warning: " + damage + ". Trying another way to the same moment.").flush();
+        call.errors()
+                .line("Warning: " + damage + ". Trying another way to the same moment.")
+                .flush();
     }
 
     @Override

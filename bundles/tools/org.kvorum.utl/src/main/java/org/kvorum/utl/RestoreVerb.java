@@ -54,7 +54,11 @@ final class RestoreVerb {
                         BackupFlags.TIMELINE,
                         BackupFlags.IDENTITY_FILE,
                         Flag.flag("dry-run", "only show what would be restored"),
-                        Flag.of("bump-revision", Kind.COUNT, "0", "how much to add to the revision (default: see above)"),
+                        Flag.of(
+                                "bump-revision",
+                                Kind.COUNT,
+                                "0",
+                                "how much to add to the revision (default: see above)"),
                         Flag.of("mark-compacted", Kind.SWITCH, "true", "cannot be turned off for a raised revision")));
     }
 
@@ -119,17 +123,21 @@ final class RestoreVerb {
         var lines = new ArrayList<String>();
         lines.add("Timeline:  " + plan.timeline());
         lines.add("Image:     " + plan.image().at().text());
-        lines.add("Log:       " + plan.chunks() + " chunks, which end with " + plan.end().text());
+        lines.add("Log:       " + plan.chunks() + " chunks, which end with "
+                + plan.end().text());
         lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
         lines.add("Revisions: "
-                + (bump == 0 ? "unchanged, with their history" : "raised by " + bump + "; the past is marked as compacted"));
+                + (bump == 0
+                        ? "unchanged, with their history"
+                        : "raised by " + bump + "; the past is marked as compacted"));
         plan.notes().forEach(note -> lines.add("Note: " + note));
         return lines;
     }
 
     private static List<String> conclude(Plan plan, Position reached, long bump, MemberSettings member) {
         var lines = new ArrayList<String>();
-        lines.add("Restored " + reached.text() + " (log index " + reached.index() + ") in " + member.dataDirectory() + ".");
+        lines.add("Restored " + reached.text() + " (log index " + reached.index() + ") in " + member.dataDirectory()
+                + ".");
         if (bump != 0) {
             lines.add("The new cluster begins at revision " + (reached.revision() + bump) + ".");
         }
@@ -143,7 +151,8 @@ final class RestoreVerb {
             var moment = plan.moment() instanceof Moment.Revision wanted
                     ? "--to-revision " + wanted.revision()
                     : "--to " + reached.time();
-            lines.add("Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
+            lines.add(
+                    "Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
             lines.add("  --timeline " + plan.timeline() + " " + moment + " --bump-revision " + bump);
             lines.add("Each must print the same log index. Then start them all.");
         }

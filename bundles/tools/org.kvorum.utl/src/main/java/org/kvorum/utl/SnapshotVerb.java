@@ -63,7 +63,11 @@ final class SnapshotVerb {
                 : tools.maintenance().summarize(file));
         tools.show(new Figures(List.of(
                 new Figure(
-                        "hash", "Hash", "hash", Integer.toUnsignedLong(status.hash()), Integer.toHexString(status.hash())),
+                        "hash",
+                        "Hash",
+                        "hash",
+                        Integer.toUnsignedLong(status.hash()),
+                        Integer.toHexString(status.hash())),
                 new Figure("revision", "Revision", "revision", status.revision()),
                 new Figure("total keys", "Keys", "totalKey", status.keys()),
                 new Figure("total size", "Size", "totalSize", status.sizeBytes(), HumanSize.of(status.sizeBytes())),
@@ -90,7 +94,16 @@ final class SnapshotVerb {
             tools.offline().restore(directory.database(), member, bump);
             directory.keep();
         }
-        call.log().line("info", "", "utl/SnapshotVerb.java", "restored snapshot", "path", file.toString(), "data-dir", member.dataDirectory().toString());
+        call.log()
+                .line(
+                        "info",
+                        "",
+                        "utl/SnapshotVerb.java",
+                        "restored snapshot",
+                        "path",
+                        file.toString(),
+                        "data-dir",
+                        member.dataDirectory().toString());
         return 0;
     }
 }

@@ -25,8 +25,10 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
                 simple.line("  no moment can be reached");
             }
             timeline.spans()
-                    .forEach(span -> simple.line("  reachable: from " + span.from().text() + " to " + span.to().text()));
-            timeline.images().forEach(image -> simple.line("  image: " + text(image)).line("    " + image.name()));
+                    .forEach(span -> simple.line("  reachable: from "
+                            + span.from().text() + " to " + span.to().text()));
+            timeline.images()
+                    .forEach(image -> simple.line("  image: " + text(image)).line("    " + image.name()));
             timeline.problems().forEach(problem -> simple.line("  problem: " + problem));
         }
     }
@@ -86,7 +88,14 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
 
     private static Object json(Timeline.Image image) {
         var json = Json.object(
-                "name", image.name(), "at", Json.of(image.at()), "sizeBytes", image.sizeBytes(), "usable", image.usable());
+                "name",
+                image.name(),
+                "at",
+                Json.of(image.at()),
+                "sizeBytes",
+                image.sizeBytes(),
+                "usable",
+                image.usable());
         image.verified().ifPresent(time -> json.put("verified", time.toString()));
         return json;
     }

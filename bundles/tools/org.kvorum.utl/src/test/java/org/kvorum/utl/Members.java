@@ -20,6 +20,11 @@ final class Members {
 
     /** Returns the value; empty if the key does not exist. */
     static String get(KvorumServer server, String key) {
-        return server.client().keyValue().get(key).join().map(entry -> entry.text()).orElse("");
+        return server.client()
+                .keyValue()
+                .get(key)
+                .join()
+                .map(entry -> entry.text())
+                .orElse("");
     }
 }

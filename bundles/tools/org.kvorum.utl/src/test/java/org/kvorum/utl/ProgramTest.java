@@ -47,10 +47,12 @@ class ProgramTest {
                     .getBytes(StandardCharsets.UTF_8));
         }
         Files.writeString(folder.resolve("invalid.jar"), "no jar");
-        Files.writeString(Files.createDirectories(folder.resolve("member/kvorum")).resolve("engine"), "plugged\n");
+        Files.writeString(
+                Files.createDirectories(folder.resolve("member/kvorum")).resolve("engine"), "plugged\n");
 
         assertThat(fails(1, "check", "--data-dir", folder)).contains("plugged, which is not installed");
-        assertThat(Outcome.of("check", "--data-dir", folder, "--plugins-dir", folder).output())
+        assertThat(Outcome.of("check", "--data-dir", folder, "--plugins-dir", folder)
+                        .output())
                 .contains("kvorum/plugged is missing");
     }
 
@@ -65,7 +67,10 @@ class ProgramTest {
         var program = Catalogue.program();
         for (var name : program.names()) {
             var texts = new ArrayList<>(List.of(succeeds("help", name)));
-            program.named(name).orElseThrow().children().forEach(child -> texts.add(succeeds(name, child.name(), "-h")));
+            program.named(name)
+                    .orElseThrow()
+                    .children()
+                    .forEach(child -> texts.add(succeeds(name, child.name(), "-h")));
             assertThat(texts).allSatisfy(text -> {
                 assertThat(text).contains("Examples:", "kvorumutl " + name);
                 assertThat(text.lines()).allMatch(line -> line.length() <= 110);

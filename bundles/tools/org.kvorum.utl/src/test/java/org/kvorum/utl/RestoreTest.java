@@ -25,7 +25,8 @@ class RestoreTest {
 
     /** Backs up the values 1 and 2 of a key, at the revisions 2 and 3, in the log after an image. */
     private void backUp() throws InterruptedException {
-        var config = Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+        var config =
+                Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
         try (var server = KvorumServer.start(config)) {
             awaitListed("image: ");
             Members.put(server, "key", "1");
@@ -55,7 +56,8 @@ class RestoreTest {
             assertThat(Members.get(server, "key")).isEqualTo("2");
             assertThat(Members.put(server, "key", "3")).isGreaterThan(1_000_000_003);
         }
-        assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data)).contains("has data already");
+        assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data))
+                .contains("has data already");
     }
 
     @Test
@@ -95,9 +97,12 @@ class RestoreTest {
         backUp();
         var scratch = folder.resolve("scratch");
 
-        assertThat(succeeds("backup", "list", "--from", target(), "-w", "table")).contains("TO REVISION");
-        assertThat(succeeds("backup", "verify", target(), "--scratch-dir", scratch)).contains("is verified");
-        var image = Pattern.compile("\"name\":\"([^\"]+)\"").matcher(succeeds("backup", "list", target(), "-w", "json"));
+        assertThat(succeeds("backup", "list", "--from", target(), "-w", "table"))
+                .contains("TO REVISION");
+        assertThat(succeeds("backup", "verify", target(), "--scratch-dir", scratch))
+                .contains("is verified");
+        var image =
+                Pattern.compile("\"name\":\"([^\"]+)\"").matcher(succeeds("backup", "list", target(), "-w", "json"));
         assertThat(image.find()).isTrue();
         succeeds("backup", "exclude", target(), image.group(1));
 

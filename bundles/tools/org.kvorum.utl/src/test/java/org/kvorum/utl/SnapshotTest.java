@@ -31,7 +31,8 @@ class SnapshotTest {
         data = folder.resolve("new");
         try (var server = KvorumServer.start(Members.in(folder.resolve("old")))) {
             Members.put(server, "key", "value");
-            try (var image = server.member().maintenance().snapshot(Caller.process()).join()) {
+            try (var image =
+                    server.member().maintenance().snapshot(Caller.process()).join()) {
                 var content = ByteBuffer.allocate((int) image.sizeBytes() + 32);
                 while (content.position() < image.sizeBytes()) {
                     image.read(content);
@@ -52,7 +53,8 @@ class SnapshotTest {
             assertThat(Members.put(server, "next", "value")).isEqualTo(1003);
         }
         assertThat(fails(1, "hashkv", data, "--rev", 2)).contains("has been compacted");
-        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data)).contains("not empty");
+        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data))
+                .contains("not empty");
     }
 
     @Test
@@ -64,9 +66,11 @@ class SnapshotTest {
         var content = Files.readAllBytes(snapshot);
         content[content.length - 1] ^= 1;
         Files.write(snapshot, content);
-        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data)).contains("expected sha256");
+        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data))
+                .contains("expected sha256");
         Files.write(snapshot, Arrays.copyOf(content, 8192));
-        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data)).contains("missing hash");
+        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data))
+                .contains("missing hash");
         assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--skip-hash-check"))
                 .contains("is cut off");
         assertThat(data).doesNotExist();

@@ -32,7 +32,10 @@ class StoppedMemberTest {
             for (int i = 0; i < 40; i++) {
                 Members.put(server, "large", "x".repeat(50_000));
             }
-            server.client().keyValue().compact(Members.put(server, "key", "needle"), true).join();
+            server.client()
+                    .keyValue()
+                    .compact(Members.put(server, "key", "needle"), true)
+                    .join();
         }
     }
 
@@ -65,7 +68,10 @@ class StoppedMemberTest {
             Members.put(server, "large", "x".repeat(1_000_000));
         }
         try (var server = KvorumServer.start(Members.in(data()))) {
-            server.client().keyValue().compact(Members.put(server, "large", ""), true).join();
+            server.client()
+                    .keyValue()
+                    .compact(Members.put(server, "large", ""), true)
+                    .join();
         }
         var database = data().resolve("member/snap/db");
         assertThat(Files.size(database)).isGreaterThan(1_000_000);
@@ -84,7 +90,10 @@ class StoppedMemberTest {
                     List.of("migrate", "--target-version", "3.6", "--data-dir", data()),
                     List.of("hashkv", data()),
                     List.of("snapshot", "status", data().resolve("member/snap/db")))) {
-                assertThat(fails(1, Stream.concat(words.stream(), Stream.of("--timeout=1ms")).toArray()))
+                assertThat(fails(
+                                1,
+                                Stream.concat(words.stream(), Stream.of("--timeout=1ms"))
+                                        .toArray()))
                         .contains("the data is in use");
             }
             Members.put(server, "still", "serving");
@@ -102,8 +111,10 @@ class StoppedMemberTest {
         var outcome = Outcome.of("check", "--data-dir", data());
 
         assertThat(outcome.code()).isOne();
-        assertThat(outcome.output()).contains(damaged + ": damaged: ", file.getFileName().toString(), whole + ": ok");
-        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).equals(content)).isTrue();
+        assertThat(outcome.output())
+                .contains(damaged + ": damaged: ", file.getFileName().toString(), whole + ": ok");
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).equals(content))
+                .isTrue();
     }
 
     @Test
@@ -132,6 +143,7 @@ class StoppedMemberTest {
             })
     void migrateRefusesUnknownVersions(String version, int code, String text) {
         KvorumServer.start(Members.in(data())).close();
-        assertThat(fails(code, "migrate", "--data-dir", data(), "--target-version", version)).contains(text);
+        assertThat(fails(code, "migrate", "--data-dir", data(), "--target-version", version))
+                .contains(text);
     }
 }

@@ -71,7 +71,8 @@ final class ExamplesTest {
                 commands.list().stream()
                         .map(command ->
                                 DynamicTest.dynamicTest(command.name(), () -> run(command.name(), command.examples()))),
-                Stream.of(DynamicTest.dynamicTest("the program itself", () -> run("", Catalogue.program().examples()))));
+                Stream.of(DynamicTest.dynamicTest(
+                        "the program itself", () -> run("", Catalogue.program().examples()))));
     }
 
     /** Each command gets a member of its own, so that revisions in the examples do not depend on other commands. */

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds to the parts of a member those of its backup, which come and go with their bundles: the factory, and the targets.
- * Tracks nothing without {@code --backup-to}. Thread-safe.
+ * Adds to the parts of a member those of its backup, which come and go with their bundles: the factory, and the
+ * targets. Tracks nothing without {@code --backup-to}. Thread-safe.
  */
 final class BackupParts implements PartSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupParts.class);
@@ -72,9 +72,10 @@ final class BackupParts implements PartSource, AutoCloseable {
         LOG.atWarn()
                 .addKeyValue("backup-scheme", scheme)
                 .addKeyValue("installed-backup-schemes", schemes())
-                .log(factories.isEmpty()
-                        ? "waiting for the bundle org.kvorum.backup, which --backup-to needs"
-                        : "waiting for a bundle that brings the target of --backup-to");
+                .log(
+                        factories.isEmpty()
+                                ? "waiting for the bundle org.kvorum.backup, which --backup-to needs"
+                                : "waiting for a bundle that brings the target of --backup-to");
     }
 
     @Override
@@ -84,7 +85,8 @@ final class BackupParts implements PartSource, AutoCloseable {
 
     @Override
     public <T> List<T> parts(Class<T> port) {
-        List<?> found = port == BackupFactory.class ? factories : port == BackupTarget.class ? targets : others.parts(port);
+        List<?> found =
+                port == BackupFactory.class ? factories : port == BackupTarget.class ? targets : others.parts(port);
         return found.stream().map(port::cast).toList();
     }
 

@@ -93,7 +93,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private MemberRun(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         this.context = context;
-        this.parts = new BackupParts(context, parts, config.get(Setting.BACKUP_TO), this::offerEngines, this::backupRemoved);
+        this.parts =
+                new BackupParts(context, parts, config.get(Setting.BACKUP_TO), this::offerEngines, this::backupRemoved);
         this.config = config;
         this.exit = exit;
         this.disk = parts.part(Environment.class).disk();
@@ -242,7 +243,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private void backupRemoved() {
         if (stop() && !closing) {
-            LOG.warn("the bundle of the backup has stopped, and so has the member; it starts again when the bundle is back");
+            LOG.warn(
+                    "the bundle of the backup has stopped, and so has the member; it starts again when the bundle is back");
         }
         offerEngines();
     }

@@ -12,8 +12,8 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
 /**
- * The service of a backup target. It is created only when it is used. When its bundle stops, its stores are closed: their
- * calls fail, and the backup looks for the target again. Thread-safe.
+ * The service of a backup target. It is created only when it is used. When its bundle stops, its stores are closed:
+ * their calls fail, and the backup looks for the target again. Thread-safe.
  */
 final class TrackedTarget implements BackupTarget, AutoCloseable {
     private final BundleContext context;

@@ -51,8 +51,14 @@ final class FileCheck {
     private boolean checkLog() throws IOException {
         try {
             var log = member.log();
-            finish(log.wal().scrub(old -> add(LOG, Verdict.WARNING, "in a file that a start does not read: " + old.getMessage())));
-            add(LOG, Verdict.OK, "committed up to index " + log.hardState().commit() + ", in term " + log.hardState().term());
+            finish(log.wal()
+                    .scrub(old ->
+                            add(LOG, Verdict.WARNING, "in a file that a start does not read: " + old.getMessage())));
+            add(
+                    LOG,
+                    Verdict.OK,
+                    "committed up to index " + log.hardState().commit() + ", in term "
+                            + log.hardState().term());
             return true;
         } catch (WalException | StartException e) {
             add(LOG, Verdict.DAMAGED, e.getMessage());
@@ -71,11 +77,18 @@ final class FileCheck {
 
     private void checkStore(boolean wholeLog) throws IOException {
         var files = member.files();
-        try (var state = new Replay(parts, member.openStore(), files.stores().place().toString(), () -> {})) {
+        try (var state =
+                new Replay(parts, member.openStore(), files.stores().place().toString(), () -> {})) {
             state.backend().holdCommits();
-            finish(files.engine().durable() ? state.backend().scrub() : files.image().scrub());
-            add(STORE, Verdict.OK, "engine " + files.engine().name() + ", " + state.store().keys() + " keys at revision "
-                    + state.revision() + " and log index " + state.index());
+            finish(
+                    files.engine().durable()
+                            ? state.backend().scrub()
+                            : files.image().scrub());
+            add(
+                    STORE,
+                    Verdict.OK,
+                    "engine " + files.engine().name() + ", " + state.store().keys() + " keys at revision "
+                            + state.revision() + " and log index " + state.index());
             if (wholeLog) {
                 checkConsistency(state.backend());
             }

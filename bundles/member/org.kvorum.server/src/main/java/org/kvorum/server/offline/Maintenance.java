@@ -113,7 +113,8 @@ public record Maintenance(Parts parts) implements OfflineMaintenance {
     private <T> T read(MemberSettings member, Work<T> work) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
             stopped.log();
-            try (var state = new Replay(parts, stopped.openStore(), member.dataDirectory().toString(), () -> {})) {
+            try (var state = new Replay(
+                    parts, stopped.openStore(), member.dataDirectory().toString(), () -> {})) {
                 if (!stopped.files().engine().durable()) {
                     stopped.requireContinued(state.backend());
                     applyCommitted(stopped.log(), state);
@@ -127,7 +128,8 @@ public record Maintenance(Parts parts) implements OfflineMaintenance {
 
     private static void applyCommitted(WalRecovery log, Replay state) throws IOException {
         for (var entry : log.entries()) {
-            if (state.index() < entry.index() && entry.index() <= log.hardState().commit()) {
+            if (state.index() < entry.index()
+                    && entry.index() <= log.hardState().commit()) {
                 state.apply(entry);
             }
         }

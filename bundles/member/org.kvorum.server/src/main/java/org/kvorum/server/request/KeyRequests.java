@@ -49,7 +49,9 @@ public record KeyRequests(Dispatcher dispatcher, Reads reads, PastReads past, Kv
     public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
         var page = PastReads.pageOf(request);
         var asked = new Request(Method.RANGE_BACKUP, page.touches(), () -> RequestText.of(page));
-        return dispatcher.admission().run(asked, caller, true, permitted -> past.range(request.moment(), page, permitted));
+        return dispatcher
+                .admission()
+                .run(asked, caller, true, permitted -> past.range(request.moment(), page, permitted));
     }
 
     @Override

@@ -91,7 +91,8 @@ public record Proposer(
 
     private Bytes envelope(Command command) {
         var user = inLog(Caller.process());
-        return new Envelope(ids.next(), user.username(), user.authRevision(), command).encode(proposedMillis(), Bytes.EMPTY);
+        return new Envelope(ids.next(), user.username(), user.authRevision(), command)
+                .encode(proposedMillis(), Bytes.EMPTY);
     }
 
     /** Only a backup needs the time of a request. The time when it is applied may be long after its answer. */

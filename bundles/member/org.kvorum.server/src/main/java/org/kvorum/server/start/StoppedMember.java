@@ -71,7 +71,8 @@ public final class StoppedMember implements AutoCloseable {
                 .map(directory::resolve);
         var locks = new TrackingEnvironment(environment);
         try {
-            for (var file : Stream.concat(Stream.of(lockFile(options)), newest.stream()).toList()) {
+            for (var file :
+                    Stream.concat(Stream.of(lockFile(options)), newest.stream()).toList()) {
                 if (disk.exists(file)) {
                     locks.track(disk.lock(file));
                 }
@@ -147,7 +148,10 @@ public final class StoppedMember implements AutoCloseable {
      * @throws StartException if they do not belong together
      */
     public void requireContinued(Backend backend) throws IOException {
-        recovered().continueFrom(backend.consistentIndex(), "the store in " + files.stores().place());
+        recovered()
+                .continueFrom(
+                        backend.consistentIndex(),
+                        "the store in " + files.stores().place());
         new OlderVersions(options, parts.memberships().open(backend, Integer.MAX_VALUE), backend).recover(recovered());
     }
 

@@ -54,7 +54,8 @@ public final class RevisionClock {
      * @param hasLeader returns whether the member knows a leader
      * @param catchUp completes when the member has applied everything that was acknowledged before
      */
-    public record Cluster(LongSupplier revision, BooleanSupplier hasLeader, Supplier<CompletableFuture<Void>> catchUp) {}
+    public record Cluster(
+            LongSupplier revision, BooleanSupplier hasLeader, Supplier<CompletableFuture<Void>> catchUp) {}
 
     /**
      * Creates the clock.

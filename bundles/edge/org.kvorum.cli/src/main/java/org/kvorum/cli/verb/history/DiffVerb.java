@@ -55,8 +55,10 @@ public final class DiffVerb {
         } else {
             show(
                     call,
-                    past.at(first, first < second ? Source.EITHER : Source.HISTORY).iterator(),
-                    past.at(second, second < first ? Source.EITHER : Source.HISTORY).iterator());
+                    past.at(first, first < second ? Source.EITHER : Source.HISTORY)
+                            .iterator(),
+                    past.at(second, second < first ? Source.EITHER : Source.HISTORY)
+                            .iterator());
         }
         return 0;
     }

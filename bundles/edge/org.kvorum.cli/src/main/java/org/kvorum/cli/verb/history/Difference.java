@@ -11,4 +11,5 @@ import org.kvorum.proto.mvccpb.KeyValue;
  * @param first {@code null} if the key does not exist in the first state
  * @param second {@code null} if it does not exist in the second
  */
-record Difference(ByteString key, @Nullable KeyValue first, @Nullable KeyValue second) {}
+record Difference(
+        ByteString key, @Nullable KeyValue first, @Nullable KeyValue second) {}

@@ -85,7 +85,9 @@ public final class HistoryVerb {
         if (base.isEmpty()) {
             return past.compactRevision();
         }
-        base.get().getKvsList().forEach(pair -> print(Event.newBuilder().setKv(pair).build()));
+        base.get()
+                .getKvsList()
+                .forEach(pair -> print(Event.newBuilder().setKv(pair).build()));
         // The watch begins at the same revision, which may be a deletion.
         return Changes.read(past, first, lastRevision, this::print);
     }
@@ -94,7 +96,8 @@ public final class HistoryVerb {
         long revision = event.getKv().getModRevision();
         if (printed == null || printed.getKv().getModRevision() < revision) {
             var before = printed == null || event.getKv().getVersion() == 1 ? null : printed.getKv();
-            call.show(new VersionReply(event, before, times.of(revision), call.values().is("brief")));
+            call.show(new VersionReply(
+                    event, before, times.of(revision), call.values().is("brief")));
             printed = event;
         }
     }

@@ -80,7 +80,8 @@ record Past(Call call, Span span) {
 
     /** Reads the pairs from a key on in the member's backup; empty if it has none. */
     Optional<RangeResponse> inBackup(Moment moment, ByteString from, long limit) {
-        var keys = new KeyRange(Bytes.wrap(from.toByteArray()), Bytes.wrap(span.end().toByteArray()));
+        var keys = new KeyRange(
+                Bytes.wrap(from.toByteArray()), Bytes.wrap(span.end().toByteArray()));
         var request = new BackupRange(keys, limit, moment).encode();
         try {
             var response = call.client().askQuietly(BACKUP_TIMEOUT, Method.RANGE_BACKUP, request);

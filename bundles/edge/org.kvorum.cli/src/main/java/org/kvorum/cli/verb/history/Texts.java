@@ -31,7 +31,8 @@ final class Texts {
 
     /** Returns the size of a value, and its lease if it has one. */
     static String facts(KeyValue pair) {
-        return HumanSize.of(pair.getValue().size()) + (pair.getLease() == 0 ? "" : ", lease " + Hex.wide(pair.getLease()));
+        return HumanSize.of(pair.getValue().size())
+                + (pair.getLease() == 0 ? "" : ", lease " + Hex.wide(pair.getLease()));
     }
 
     /** Returns the facts of the one or two sides of a difference. */
@@ -59,7 +60,9 @@ final class Texts {
     /** Returns a revision, with its time if that is known. */
     static String revision(long revision, RevisionTimes times) {
         return "revision " + revision
-                + times.of(revision).map(span -> " (written " + time(span) + ")").orElse("");
+                + times.of(revision)
+                        .map(span -> " (written " + time(span) + ")")
+                        .orElse("");
     }
 
     /** Returns a number of keys. */

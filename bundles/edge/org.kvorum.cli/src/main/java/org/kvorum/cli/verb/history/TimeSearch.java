@@ -42,14 +42,17 @@ record TimeSearch(Past past, RevisionTimes times, Consumer<String> say) {
         }
         say.accept("The time is not exact: revisions " + (certain + 1) + " to " + bounds.possible()
                 + " may be older or newer than it. They are undone too.");
-        say.accept("'diff " + certain + " " + bounds.possible() + "' shows their changes; --to-revision chooses exactly.");
+        say.accept(
+                "'diff " + certain + " " + bounds.possible() + "' shows their changes; --to-revision chooses exactly.");
         return past.at(certain, Source.EITHER);
     }
 
     /** Returns whether the member's history shows that the keys are the same at two revisions. */
     private boolean areEqual(long first, long second) {
         return !past.isCompacted(first)
-                && Differences.between(past.at(first, Source.HISTORY).iterator(), past.at(second, Source.HISTORY).iterator())
+                && Differences.between(
+                                past.at(first, Source.HISTORY).iterator(),
+                                past.at(second, Source.HISTORY).iterator())
                         .findFirst()
                         .isEmpty();
     }

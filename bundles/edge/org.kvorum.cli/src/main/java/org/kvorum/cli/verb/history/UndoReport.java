@@ -35,7 +35,8 @@ final class UndoReport {
     /** Prints a step of the plan. */
     void planned(Step step) {
         if (planned.merge(step.action(), 1L, Long::sum) <= LISTED_MAX || listsAll) {
-            var facts = Texts.facts(step.difference().second(), step.difference().first());
+            var facts =
+                    Texts.facts(step.difference().second(), step.difference().first());
             var lease = step.action() == Action.SKIP ? ", which is gone" : ", which is gone: written without it";
             line(step.action().words(), step, facts + (step.lostLease() ? lease : ""));
         }
@@ -52,12 +53,14 @@ final class UndoReport {
                 say("  and " + (count - LISTED_MAX) + " more to " + action.words() + "; --dry-run lists all");
             }
         });
-        say(writes() == 0
-                ? "Nothing to undo."
-                : "To put back: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
-                        + ". To delete: " + count(Action.DELETE) + ".");
+        say(
+                writes() == 0
+                        ? "Nothing to undo."
+                        : "To put back: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
+                                + ". To delete: " + count(Action.DELETE) + ".");
         if (0 < count(Action.SKIP)) {
-            say("Skipping " + Texts.keys(count(Action.SKIP)) + " whose lease is gone; --without-lease writes such keys.");
+            say("Skipping " + Texts.keys(count(Action.SKIP))
+                    + " whose lease is gone; --without-lease writes such keys.");
         }
         if (0 < count(Action.CHANGE) + count(Action.DELETE)) {
             say("To change and to delete takes back newer writes; --only-deleted keeps them.");

@@ -93,7 +93,8 @@ public final class UndoVerb {
 
     private static Instant time(Call call) {
         try {
-            return Moments.parse(call.values().text("to"), call.execution().host().now(), ZoneId.systemDefault());
+            return Moments.parse(
+                    call.values().text("to"), call.execution().host().now(), ZoneId.systemDefault());
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("--to: " + wrong.getMessage());
         }
@@ -102,7 +103,8 @@ public final class UndoVerb {
     /** Goes back to the time, or without one to the revision. */
     private void undo(Optional<Instant> time, long revision) {
         var times = past.times();
-        var old = time.map(new TimeSearch(past, times, report::say)::keysAt).orElseGet(() -> past.at(revision, Source.EITHER));
+        var old = time.map(new TimeSearch(past, times, report::say)::keysAt)
+                .orElseGet(() -> past.at(revision, Source.EITHER));
         var current = past.at(past.currentRevision(), Source.HISTORY);
         report.say("From revision " + current.revision() + " back to " + Texts.revision(old.revision(), times) + ":");
         steps(old, current).forEach(report::planned);
@@ -114,12 +116,16 @@ public final class UndoVerb {
     }
 
     private Stream<Step> steps(KeysAt old, KeysAt current) {
-        return Differences.between(old.iterator(), current.iterator()).map(policy::stepFor).flatMap(Optional::stream);
+        return Differences.between(old.iterator(), current.iterator())
+                .map(policy::stepFor)
+                .flatMap(Optional::stream);
     }
 
     private void confirm() {
         if (!call.values().is("yes")) {
-            call.output().text("Type yes to write " + Texts.keys(report.writes()) + ": ").flush();
+            call.output()
+                    .text("Type yes to write " + Texts.keys(report.writes()) + ": ")
+                    .flush();
             var answer = new Lines(call.input()).last().strip();
             report.say("");
             if (!answer.equals("yes")) {
@@ -134,7 +140,8 @@ public final class UndoVerb {
         report.say("Writing. To continue after an interruption, " + again + ".");
         call.client().cancelOnStop();
         try (var bar = report.beginWriting()) {
-            var writer = new UndoWriter(call.client(), policy, leases, (step, outcome) -> report.ended(step, outcome, bar));
+            var writer =
+                    new UndoWriter(call.client(), policy, leases, (step, outcome) -> report.ended(step, outcome, bar));
             steps(old, current).filter(step -> step.action() != Action.SKIP).forEach(writer::add);
             writer.flush();
         } catch (KvorumException refusal) {

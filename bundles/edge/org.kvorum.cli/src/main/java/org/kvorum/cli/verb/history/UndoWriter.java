@@ -84,7 +84,9 @@ final class UndoWriter {
 
     private static long bytesOf(Step step) {
         var old = step.difference().first();
-        return (long) KEY_COPIES * step.key().size() + (old == null ? 0 : old.getValue().size()) + STEP_OVERHEAD_BYTES;
+        return (long) KEY_COPIES * step.key().size()
+                + (old == null ? 0 : old.getValue().size())
+                + STEP_OVERHEAD_BYTES;
     }
 
     private void write(List<Step> steps) {
@@ -126,7 +128,8 @@ final class UndoWriter {
             if (revision == step.shownRevision()) {
                 unchanged.add(step);
             } else {
-                outcomes.accept(step, revision == 0 && step.action() == Action.DELETE ? Outcome.DONE : Outcome.CONFLICT);
+                outcomes.accept(
+                        step, revision == 0 && step.action() == Action.DELETE ? Outcome.DONE : Outcome.CONFLICT);
             }
         }
         return unchanged;
@@ -144,7 +147,8 @@ final class UndoWriter {
         } else if (tooLarge && steps.size() == 1) {
             outcomes.accept(steps.get(0), Outcome.TOO_LARGE);
         } else if (tooLarge) {
-            bytesMax = Math.min(bytesMax, steps.stream().mapToLong(UndoWriter::bytesOf).sum() / 2);
+            bytesMax = Math.min(
+                    bytesMax, steps.stream().mapToLong(UndoWriter::bytesOf).sum() / 2);
             writeHalves(steps);
         } else if (refusal.code() == ErrorCode.TOO_MANY_OPS && 1 < steps.size()) {
             opsMax = Math.min(opsMax, steps.size() / 2);

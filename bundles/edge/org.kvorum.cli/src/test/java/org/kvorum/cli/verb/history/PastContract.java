@@ -127,7 +127,8 @@ abstract class PastContract {
         long then = ctl.revision();
         ctl.ok("del --prefix e/");
 
-        assertThat(ctl.fails(10, "undo --prefix e/ --yes --to-revision " + then)).contains("too large");
+        assertThat(ctl.fails(10, "undo --prefix e/ --yes --to-revision " + then))
+                .contains("too large");
         assertThat(ctl.state("e/")).isEqualTo("e/z v");
     }
 
@@ -171,7 +172,8 @@ abstract class PastContract {
         ctl.ok("put h one", "put h two", "put other x", "del h", "put h three", "del h", "put other x");
         long first = ctl.revision() - 6;
 
-        assertThat(withoutTimes(ctl.ok("history h --rev " + first))).isEqualTo("""
+        assertThat(withoutTimes(ctl.ok("history h --rev " + first)))
+                .isEqualTo("""
                 revision %d: created, 3 B
                   +one
                 revision %d: changed, 3 B

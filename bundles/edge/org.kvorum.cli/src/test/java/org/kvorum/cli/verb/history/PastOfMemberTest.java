@@ -111,7 +111,8 @@ final class PastOfMemberTest extends PastContract {
             var ctl = ctl(first, Credentials.NONE);
             awaitBackup(first);
             var puts = IntStream.range(0, 100).mapToObj(i -> "put k/" + i + " v\n");
-            ctl.answering(() -> puts.collect(Collectors.joining("", "\n", "\n\n"))).ok("txn");
+            ctl.answering(() -> puts.collect(Collectors.joining("", "\n", "\n\n")))
+                    .ok("txn");
             state = ctl.state("k/");
             // The backup has its times in milliseconds.
             Thread.sleep(3);
@@ -128,7 +129,8 @@ final class PastOfMemberTest extends PastContract {
             var ctl = ctl(second, Credentials.NONE);
             awaitBackup(second);
 
-            assertThat(ctl.fails(1, "undo --prefix k/ --to 2001-01-01T00:00:00Z")).contains("cannot read the backup");
+            assertThat(ctl.fails(1, "undo --prefix k/ --to 2001-01-01T00:00:00Z"))
+                    .contains("cannot read the backup");
             assertThat(ctl.ok("undo --prefix k/ --yes --to " + time)).contains("back to revision 2");
             assertThat(ctl.state("k/")).isEqualTo(state);
         }
@@ -136,7 +138,8 @@ final class PastOfMemberTest extends PastContract {
 
     private static void awaitBackup(KvorumServer server) throws InterruptedException {
         var diagnostics = server.member().diagnostics();
-        while (diagnostics.backup().lastImage().isEmpty() || !diagnostics.backup().lag().isZero()) {
+        while (diagnostics.backup().lastImage().isEmpty()
+                || !diagnostics.backup().lag().isZero()) {
             Thread.sleep(10);
         }
     }
@@ -172,9 +175,11 @@ final class PastOfMemberTest extends PastContract {
             assertThat(eve.fails(1, "diff 4 --prefix read/")).contains("still there is 5");
             var secret = new BackupRange(KeyRange.prefix(Bytes.utf8("secret/")), 0, new Moment.Revision(4));
             var caller = Caller.user("eve", own.member().users().auth().revision(), "");
-            assertThatThrownBy(() -> own.member().keys().rangeBackup(secret, caller).get())
+            assertThatThrownBy(() ->
+                            own.member().keys().rangeBackup(secret, caller).get())
                     .hasMessageContaining("permission denied");
-            assertThatThrownBy(() -> own.member().keys().revisionTimes(Caller.unknown()).get())
+            assertThatThrownBy(() ->
+                            own.member().keys().revisionTimes(Caller.unknown()).get())
                     .hasMessageContaining("user name is empty");
         }
     }
