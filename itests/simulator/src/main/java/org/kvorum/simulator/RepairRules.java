@@ -51,6 +51,9 @@ final class RepairRules {
                 // A member that is catching up has only the beginning of the list.
                 voters.accumulateAndGet(Math.max(listed, run.scenario.get(Scenario.MEMBERS) / 2 + 1), Math::min);
             }
+            if (method.equals("proposeStart")) {
+                network.forgetVoteIfDecided(name);
+            }
             if (CHANGES.contains(method)) {
                 run.trace.add(() -> name + " repairs itself: " + method + Arrays.toString(arguments));
                 run.trace.count("repair: " + method);

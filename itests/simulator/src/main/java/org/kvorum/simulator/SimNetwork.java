@@ -138,6 +138,18 @@ final class SimNetwork {
         return Optional.ofNullable(votes.get(machine));
     }
 
+    /** Lets a machine forget its last vote, unless the candidate still waits for votes in that term. */
+    void forgetVoteIfDecided(String machine) {
+        var vote = votes.get(machine);
+        if (vote != null
+                && everybody().stream()
+                        .map(other -> other.service().status())
+                        .noneMatch(status ->
+                                status.memberId() == vote.to() && status.term() == vote.term() && status.leader() == 0)) {
+            votes.remove(machine);
+        }
+    }
+
     void cut(String from, String to) {
         trace.add(() -> "nothing passes from " + from + " to " + to);
         cut.add(new Wire(from, to));

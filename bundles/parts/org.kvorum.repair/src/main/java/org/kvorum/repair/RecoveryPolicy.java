@@ -115,7 +115,23 @@ final class RecoveryPolicy {
         if (isNeededForAMajority(listed)) {
             return new Step.Start(new Recovered.Join(listed.id(), clusterId, members));
         }
+        if (mayHaveAnOpenVote(listed)) {
+            return obstacle(listed, Streak.NONE, true).orElseGet(() -> new Step.Leave(majority, listed));
+        }
         return withoutMajority().or(() -> notCalled(listed)).orElseGet(() -> new Step.Announce(majority, listed.id()));
+    }
+
+    /**
+     * Returns whether a candidate may still count a vote of this id. A founder, which has its name from the beginning,
+     * votes before the list shows its start. Only a member that follows a leader, or is idle, is surely no candidate.
+     */
+    private boolean mayHaveAnOpenVote(MemberInfo listed) {
+        return !listed.name().isEmpty()
+                && otherVoters().stream()
+                        .anyMatch(other -> !isHealthy(other)
+                                && facts.peerAt(other.peerUrls())
+                                        .filter(peer -> peer.report() != null && peer.members().isEmpty())
+                                        .isEmpty());
     }
 
     /** The address is not in the list: the member has left to be replaced, is wanted, or has no business here. */

@@ -150,6 +150,20 @@ final class RecoveryPolicyTest {
     }
 
     @Test
+    void founderThatMayHaveVotedForASilentMemberIsReplaced() {
+        members.set(2, new MemberInfo(3, "m3", urls(3), List.of(), false));
+        members.addAll(List.of(voter(4), voter(5)));
+        peers.put(4, () -> running(4));
+        callers = List.of(1, 2, 4);
+        agreeing = Set.of(1L, 2L, 4L);
+        assertThat(decide()).isInstanceOf(Step.Leave.class);
+        peers.put(5, () -> idle(5, State.EMPTY));
+        assertThat(decide()).isInstanceOf(Step.Announce.class);
+        peers.put(5, () -> running(5));
+        assertThat(decide()).isInstanceOf(Step.Announce.class);
+    }
+
+    @Test
     void secondVoterStartsAlthoughTheFirstIsNoMajority() {
         members.remove(1);
         members.set(1, new MemberInfo(3, "", urls(3), List.of(), false));
