@@ -187,7 +187,7 @@ final class MemberAssembly {
                 runtime.ticker(),
                 runtime.loops().apply(),
                 runtime.loops().background(),
-                new TimesFile(runtime.environment().disk(), options.ownDirectory(), options.fsync()),
+                new TimesFile(runtime.environment().disk(), options.ownDirectory(), data.clusterId(), options.fsync()),
                 new RevisionClock.Cluster(
                         state.machine.store()::revision,
                         () -> raft.consensus.view().leader() != 0,

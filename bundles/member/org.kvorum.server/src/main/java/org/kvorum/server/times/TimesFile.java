@@ -17,11 +17,15 @@ import org.slf4j.LoggerFactory;
  * The file {@code member/kvorum/times}: a checksum of eight bytes, then the encoded {@link RevisionTimes}. A member
  * works without it, so a failure is only a warning. All methods block; one thread at a time.
  *
+ * @param clusterId is a part of the checksum, because the revisions of another cluster have other times
  * @param fsync whether to sync the file before it replaces the old one
  */
-public record TimesFile(Disk disk, Path ownDirectory, boolean fsync) {
+public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fsync) {
+    /** The name of the file. */
+    public static final String NAME = "times";
+
     private static final Logger LOG = LoggerFactory.getLogger(TimesFile.class);
-    private static final String NAME = "times";
+
 
     /** More than the largest table needs. */
     private static final int BYTES_MAX = 1 << 20;
@@ -48,14 +52,14 @@ public record TimesFile(Disk disk, Path ownDirectory, boolean fsync) {
         }
     }
 
-    private static Bytes checked(Bytes content) throws IOException {
+    private Bytes checked(Bytes content) throws IOException {
         if (Long.BYTES <= content.length()) {
             var table = content.slice(Long.BYTES, content.length());
             if (content.startsWith(checksum(table))) {
                 return table;
             }
         }
-        throw new IOException("the checksum is wrong");
+        throw new IOException("the file is damaged, or belongs to another cluster");
     }
 
     /** Replaces the file. After a power failure, it may have its old content. */
@@ -76,8 +80,9 @@ public record TimesFile(Disk disk, Path ownDirectory, boolean fsync) {
         }
     }
 
-    private static Bytes checksum(Bytes table) {
-        return Bytes.bigEndian(Integer.toUnsignedLong(Castagnoli.update(0, table)));
+    private Bytes checksum(Bytes table) {
+        int ofCluster = Castagnoli.update(0, Bytes.bigEndian(clusterId));
+        return Bytes.bigEndian(Integer.toUnsignedLong(Castagnoli.update(ofCluster, table)));
     }
 
     private Path path() {

@@ -24,6 +24,7 @@ final class RevisionClockTest {
 
     private final Simulation simulation = new Simulation(1);
     private final SimEnvironment environment = simulation.newEnvironment("m");
+    private long clusterId = 1;
     private long revision = 1;
     private boolean hasLeader = true;
     private CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
@@ -42,7 +43,7 @@ final class RevisionClockTest {
                 environment.ticker(),
                 loop,
                 loop,
-                new TimesFile(environment.disk(), DIRECTORY, true),
+                new TimesFile(environment.disk(), DIRECTORY, clusterId, true),
                 new RevisionClock.Cluster(() -> revision, () -> hasLeader, () -> caughtUp));
     }
 
@@ -151,6 +152,18 @@ final class RevisionClockTest {
         content[content.length - 1] ^= 1;
         environment.disk().setContent(file, content);
 
+        restart();
+        apply(2);
+
+        assertThat(at(second)).isEqualTo(new Bounds(0, 2));
+    }
+
+    @Test
+    void theFileOfAnotherClusterIsNotBelieved() {
+        var second = apply(2);
+        clock.close();
+
+        clusterId = 2;
         restart();
         apply(2);
 

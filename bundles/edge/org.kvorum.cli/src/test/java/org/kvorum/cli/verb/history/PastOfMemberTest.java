@@ -136,11 +136,14 @@ final class PastOfMemberTest extends PastContract {
         }
     }
 
-    private static void awaitBackup(KvorumServer server) throws InterruptedException {
-        var diagnostics = server.member().diagnostics();
-        while (diagnostics.backup().lastImage().isEmpty()
-                || !diagnostics.backup().lag().isZero()) {
-            Thread.sleep(10);
+    /** Waits until the backup has the current revision. */
+    private static void awaitBackup(KvorumServer server) throws Exception {
+        var keys = server.member().keys();
+        var latest = new BackupRange(KeyRange.single(Bytes.utf8("k")), 1, new Moment.Latest());
+        while (!keys.rangeBackup(latest, Caller.process())
+                .handle((rows, failure) -> failure == null && rows.revision() == keys.store().revision())
+                .get()) {
+            Thread.sleep(20);
         }
     }
 
