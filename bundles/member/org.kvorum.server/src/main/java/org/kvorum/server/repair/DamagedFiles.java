@@ -32,7 +32,8 @@ record DamagedFiles(Environment environment, ServerSettings options) {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The files of the member's own directory that do not belong to a store. */
-    private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "repairs", "engine", TimesFile.NAME);
+    private static final Set<String> NOT_OF_THE_STORE =
+            Set.of(Bootstrap.LOCK_FILE, "repairs", "engine", TimesFile.NAME);
 
     /** The folders there that the running launcher uses: the settings that were changed at run time, and its caches. */
     private static final Pattern OF_THE_LAUNCHER = Pattern.compile("config|cache-.*");

@@ -26,7 +26,6 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
 
     private static final Logger LOG = LoggerFactory.getLogger(TimesFile.class);
 
-
     /** More than the largest table needs. */
     private static final int BYTES_MAX = 1 << 20;
 

@@ -141,7 +141,8 @@ final class PastOfMemberTest extends PastContract {
         var keys = server.member().keys();
         var latest = new BackupRange(KeyRange.single(Bytes.utf8("k")), 1, new Moment.Latest());
         while (!keys.rangeBackup(latest, Caller.process())
-                .handle((rows, failure) -> failure == null && rows.revision() == keys.store().revision())
+                .handle((rows, failure) ->
+                        failure == null && rows.revision() == keys.store().revision())
                 .get()) {
             Thread.sleep(20);
         }
