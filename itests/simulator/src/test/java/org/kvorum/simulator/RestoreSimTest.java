@@ -177,6 +177,8 @@ final class RestoreSimTest {
         assertThat(store.revision()).isGreaterThanOrEqualTo(lastRevision + 1_000_000_000);
         assertThat(store.compactRevision()).isEqualTo(store.revision());
         var all = (RangeResult.Rows) store.range(RangeRequest.of(Bytes.utf8("a"), Bytes.utf8("z")));
-        assertThat(all.kvs()).map(pair -> KeyValue.decode(pair).key().toStringUtf8()).containsExactly(keys);
+        assertThat(all.kvs())
+                .map(pair -> KeyValue.decode(pair).key().toStringUtf8())
+                .containsExactly(keys);
     }
 }

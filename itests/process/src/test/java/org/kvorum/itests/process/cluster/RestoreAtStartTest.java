@@ -17,12 +17,13 @@ final class RestoreAtStartTest {
     @Test
     void clusterComesBackAfterTheLossOfAllDisks(@TempDir Path directory) throws Exception {
         var backup = directory.resolve("backup");
-        try (var cluster =
-                KvorumCluster.start(directory, 2, "--auto-repair", "--restore-if-empty", "--backup-to=file://" + backup)) {
+        try (var cluster = KvorumCluster.start(
+                directory, 2, "--auto-repair", "--restore-if-empty", "--backup-to=file://" + backup)) {
             long revision = Asked.putSoon(cluster.member(0), "account", "100");
             long index = KvorumCluster.status(cluster.member(0)).getRaftIndex();
             await("an image and the key in the backup", () -> Optional.of(0 < lastIndex(backup, "images"))
-                    .filter(image -> image && index <= Math.max(lastIndex(backup, "images"), lastIndex(backup, "log"))));
+                    .filter(image ->
+                            image && index <= Math.max(lastIndex(backup, "images"), lastIndex(backup, "log"))));
             for (var member : cluster.members()) {
                 member.kill();
                 member.wipe();
