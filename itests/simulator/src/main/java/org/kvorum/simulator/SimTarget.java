@@ -69,7 +69,7 @@ final class SimTarget {
     }
 
     /** Returns all objects by name; a test may change them. */
-    TreeMap<String, byte[]> objects() {
+    Map<String, byte[]> objects() {
         return objects;
     }
 
