@@ -21,7 +21,6 @@ import org.kvorum.backup.format.DamagedObjectException;
 import org.kvorum.backup.format.Keys;
 import org.kvorum.backup.format.StoredImage;
 import org.kvorum.backup.format.TimelineName;
-import org.kvorum.raft.tracker.Progress;
 
 /** A backup that is opened for reading. See {@link BackupRepository}. */
 public record Repository(Means means) implements BackupRepository {
