@@ -67,6 +67,7 @@ final class BackupStartTest {
         var sts = tokenService(tokens);
         var variables = Map.of(
                 "KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-folder")),
+                "AWS_REGION", "us-east-1",
                 "AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/backup",
                 "AWS_WEB_IDENTITY_TOKEN_FILE", Files.writeString(directory.resolve("token"), "of-the-pod").toString(),
                 "AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.getAddress().getPort());
@@ -99,6 +100,8 @@ final class BackupStartTest {
 
     private static void assertIsQuiet(MemberProcess member) {
         assertThat(member.log())
+                // Newer JVMs say this themselves, before the launcher runs.
+                .filteredOn(line -> !line.equals("WARNING: java.io.tmpdir directory does not exist"))
                 .allMatch(line -> JsonParser.parseString(line).isJsonObject())
                 .noneMatch(line -> line.contains(S3Server.SECRET) || line.contains("\"level\":\"error\""))
                 .noneMatch(line -> line.matches("(?i).*\"level\":\"warn\".*(backup|aws|zstd).*"));

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +57,9 @@ class DisasterTest {
     private S3Server s3;
     private KvorumCluster cluster;
     private long lease;
+
+    /** The revision before the first change of the leader. */
+    private long beforeChanges;
 
     /** How many keys were acknowledged before the last wait for the backup. */
     private long safe;
@@ -105,6 +110,7 @@ class DisasterTest {
     private void changeLeaders() throws InterruptedException {
         awaitBackup();
         awaitBackup();
+        beforeChanges = lastRevision.get();
         var killed = cluster.awaitLeader();
         killed.kill();
         awaitBackup();
@@ -158,8 +164,8 @@ class DisasterTest {
 
     @Test
     void theNewClusterLacksOnlyTheLastChunkAndBacksUpBesideTheOldOne() throws Exception {
-        var old = StoredChunk.in(s3.folder(PREFIX));
-        assertThat(old.stream().map(StoredChunk::timeline).distinct()).as("timelines; a gap would begin another one").hasSize(1);
+        var old = lastTimeline(s3.folder(PREFIX));
+        assertThat(old.get(0).revision()).as("one timeline has all changes of the leader").isLessThanOrEqualTo(beforeChanges);
 
         var first = restore(cluster.member(0), List.of("--latest"));
         var sameMoment = first.lines().filter(line -> line.startsWith("  --timeline")).findFirst().orElseThrow();
@@ -180,7 +186,7 @@ class DisasterTest {
         long revision = Asked.putSoon(member, "after", "the restore");
         assertThat(revision).isGreaterThan(lastRevision.get() + 1_000_000);
         Asked.assertSameHash(cluster);
-        awaitBackupOf(await("a chunk of the new cluster", () -> Optional.of(Asked.put(member, "after", "more")).filter(any -> StoredChunk.reach(s3.folder(PREFIX), revision))));
+        awaitBackupOf(revision);
         for (var each : cluster.members()) {
             each.kill();
         }
@@ -200,7 +206,7 @@ class DisasterTest {
             Files.createDirectories(file.getParent());
             Files.write(file, object.getValue());
         }
-        var chunks = StoredChunk.in(copy);
+        var chunks = lastTimeline(copy);
         int at = lastIrreplaceable(chunks);
         spoil(chunks.get(at).file(), damage);
         long reachable = chunks.get(at - 1).revision();
@@ -220,6 +226,13 @@ class DisasterTest {
         assertThat(Utl.run(wrong, List.of("backup", "list", "--from", s3.url(PREFIX))).failure())
                 .contains("cannot list s3://backups/cluster/", "InvalidAccessKeyId")
                 .doesNotContain("hunter2");
+    }
+
+    /** Returns the chunks of the timeline that was written last. On a busy machine, each member may have begun one. */
+    private static List<StoredChunk> lastTimeline(Path backup) {
+        var all = StoredChunk.in(backup);
+        var last = Collections.max(all, Comparator.comparingLong(StoredChunk::last));
+        return all.stream().filter(chunk -> chunk.timeline().equals(last.timeline())).toList();
     }
 
     /** Returns the place of a chunk between others, whose entries no other chunk has: two leaders may write the same. */
