@@ -5,12 +5,13 @@ import java.util.regex.Pattern;
 import org.kvorum.text.Url;
 
 /**
- * Checks what all URLs of {@code --backup-to} have in common; the rest is up to their targets. The URL is in logs and in
- * the list of processes, so it must have no secret.
+ * Checks what all URLs of {@code --backup-to} have in common; the rest is up to their targets. The URL is in logs and
+ * in the list of processes, so it must have no secret.
  */
 final class BackupUrl {
     /** A password may have slashes, so any {@code @} counts, except in the path of a folder. */
-    private static final Pattern SECRET = Pattern.compile("(?is)(?!file:///).*(@|%40).*|.*[?&][^=&]*(secret|passw|token|access.?key|signature)[^=&]*=.*");
+    private static final Pattern SECRET = Pattern.compile(
+            "(?is)(?!file:///).*(@|%40).*|.*[?&][^=&]*(secret|passw|token|access.?key|signature)[^=&]*=.*");
 
     private static final Pattern FORM = Pattern.compile("(?s)[a-z][a-z0-9+.-]*://.+");
 

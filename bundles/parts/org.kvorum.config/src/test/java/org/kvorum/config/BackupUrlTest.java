@@ -13,7 +13,8 @@ final class BackupUrlTest {
     private final SettingsReader reader = new SettingsReader(new FakeHost(Map.of()));
 
     @ParameterizedTest
-    @ValueSource(strings = {"file:///var/lib/kvorum@m1", "s3://b/p?endpoint=http://127.0.0.1:9000&region=r", "my+store://x"})
+    @ValueSource(
+            strings = {"file:///var/lib/kvorum@m1", "s3://b/p?endpoint=http://127.0.0.1:9000&region=r", "my+store://x"})
     void accepts(String url) {
         assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Run.class);
     }
@@ -25,10 +26,25 @@ final class BackupUrlTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"s3://id:hunter2@b/p", "s3://id:a/hunter2@b", "s3://b?endpoint=http://id:hunter2@host", "s3://b?endpoint=http://id:hunter2%40host", "s3://b?region=r&SecretAccessKey=hunter2"})
+    @ValueSource(
+            strings = {
+                "s3://id:hunter2@b/p",
+                "s3://id:a/hunter2@b",
+                "s3://b?endpoint=http://id:hunter2@host",
+                "s3://b?endpoint=http://id:hunter2%40host",
+                "s3://b?region=r&SecretAccessKey=hunter2"
+            })
     void refusesCredentialsWithoutLoggingThem(String url) {
-        assertThat(List.of(reader.read(List.of("--backup-to", url), Map.of()), reader.read(List.of(), Map.of("ETCD_BACKUP_TO", url))))
-                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Refusal.class).asString().contains("must not contain credentials").doesNotContain("hunter2"));
-        assertThatThrownBy(() -> reader.read(Map.of("backup-to", url))).hasMessageContaining("must not contain credentials").hasMessageNotContaining("hunter2");
+        assertThat(List.of(
+                        reader.read(List.of("--backup-to", url), Map.of()),
+                        reader.read(List.of(), Map.of("ETCD_BACKUP_TO", url))))
+                .allSatisfy(outcome -> assertThat(outcome)
+                        .isInstanceOf(Outcome.Refusal.class)
+                        .asString()
+                        .contains("must not contain credentials")
+                        .doesNotContain("hunter2"));
+        assertThatThrownBy(() -> reader.read(Map.of("backup-to", url)))
+                .hasMessageContaining("must not contain credentials")
+                .hasMessageNotContaining("hunter2");
     }
 }

@@ -62,7 +62,8 @@ final class ServiceLoaderParts implements PartSource {
             var advice = port == BackupFactory.class
                     ? "--backup-to needs the dependency org.kvorum.backup"
                     : "do not exclude any dependency of org.kvorum.embed";
-            throw new PartMissingException("nothing on the class path or module path implements " + port.getName() + "; " + advice);
+            throw new PartMissingException(
+                    "nothing on the class path or module path implements " + port.getName() + "; " + advice);
         }
         return parts.get(0);
     }

@@ -24,7 +24,10 @@ class BackupTest {
     @Test
     void aLearnerBacksUpEtcdAndTheRestoreHasItsHash() throws Exception {
         var url = directory.resolve("backup").toUri().toString();
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD, Kind.ETCD), kind -> kind == Kind.KVORUM ? List.of("--backup-to=" + url) : List.of())) {
+        try (var cluster = MixedCluster.found(
+                directory,
+                List.of(Kind.ETCD, Kind.ETCD),
+                kind -> kind == Kind.KVORUM ? List.of("--backup-to=" + url) : List.of())) {
             var voters = cluster.members();
             var traffic = new Traffic(1, () -> voters);
             traffic.run(500);
@@ -37,11 +40,20 @@ class BackupTest {
 
             var data = directory.resolve("restored");
             // The name of a chunk has its last revision.
-            Waiting.until("the backup has revision " + revision, () -> objects(".log.zst"), chunks -> chunks.stream().anyMatch(chunk -> revision <= Long.parseLong(chunk.getFileName().toString().split("_", -1)[2])));
-            run(kvorumutl(), "restore", "--from=" + url, "--to-revision=" + revision, "--bump-revision=0", "--data-dir=" + data);
+            Waiting.until("the backup has revision " + revision, () -> objects(".log.zst"), chunks -> chunks.stream()
+                    .anyMatch(chunk -> revision
+                            <= Long.parseLong(chunk.getFileName().toString().split("_", -1)[2])));
+            run(
+                    kvorumutl(),
+                    "restore",
+                    "--from=" + url,
+                    "--to-revision=" + revision,
+                    "--bump-revision=0",
+                    "--data-dir=" + data);
 
             assertThat(learner.admin().status().learner()).isTrue();
-            assertThat(hashOf(data)).isEqualTo(cluster.leader().admin().hash(revision).hash());
+            assertThat(hashOf(data))
+                    .isEqualTo(cluster.leader().admin().hash(revision).hash());
         }
     }
 
@@ -50,8 +62,11 @@ class BackupTest {
         assumeTrue(Stream.of("age", "age-keygen", "zstd").allMatch(BackupTest::isInstalled), "needs age and zstd");
         var identity = directory.resolve("identity").toString();
         run("age-keygen", "-o", identity);
-        var flags = List.of("--backup-to=" + directory.resolve("backup").toUri(), "--backup-recipients=" + run("age-keygen", "-y", identity).strip());
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD), kind -> kind == Kind.KVORUM ? flags : List.of())) {
+        var flags = List.of(
+                "--backup-to=" + directory.resolve("backup").toUri(),
+                "--backup-recipients=" + run("age-keygen", "-y", identity).strip());
+        try (var cluster =
+                MixedCluster.found(directory, List.of(Kind.ETCD), kind -> kind == Kind.KVORUM ? flags : List.of())) {
             var etcd = cluster.leader();
             put(etcd);
             long revision = put(etcd);
@@ -69,31 +84,43 @@ class BackupTest {
 
     private static long put(MixedMember member) throws Exception {
         var key = ByteSequence.from("marker", StandardCharsets.UTF_8);
-        return Waiting.get(member.client().getKVClient().put(key, key)).getHeader().getRevision();
+        return Waiting.get(member.client().getKVClient().put(key, key))
+                .getHeader()
+                .getRevision();
     }
 
     private Path awaitImage() {
-        return Waiting.until("the backup has an image", () -> objects(".db.zst"), images -> !images.isEmpty()).get(0);
+        return Waiting.until("the backup has an image", () -> objects(".db.zst"), images -> !images.isEmpty())
+                .get(0);
     }
 
     private List<Path> objects(String ending) throws IOException {
         try (var files = Files.walk(directory.resolve("backup"))) {
-            return files.filter(file -> file.toString().endsWith(ending) || file.toString().endsWith(ending + ".age")).toList();
+            return files.filter(file ->
+                            file.toString().endsWith(ending) || file.toString().endsWith(ending + ".age"))
+                    .toList();
         }
     }
 
     private String hashOf(Path data) throws Exception {
-        var json = run(Kind.ETCD.tool("etcdutl").toString(), "hashkv", "-w", "json", data.resolve("member/snap/db").toString());
+        var json = run(
+                Kind.ETCD.tool("etcdutl").toString(),
+                "hashkv",
+                "-w",
+                "json",
+                data.resolve("member/snap/db").toString());
         return JsonParser.parseString(json).getAsJsonObject().get("hash").getAsString();
     }
 
     private static String kvorumutl() {
         var installed = Kind.KVORUM.program().resolveSibling("kvorumutl");
-        return (Files.exists(installed) ? installed : installed.resolveSibling("distro/target/kvorum/bin/kvorumutl")).toString();
+        return (Files.exists(installed) ? installed : installed.resolveSibling("distro/target/kvorum/bin/kvorumutl"))
+                .toString();
     }
 
     private static boolean isInstalled(String program) {
-        return Stream.of(System.getenv("PATH").split(":", -1)).anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+        return Stream.of(System.getenv("PATH").split(":", -1))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     /** Runs a program that must succeed, and returns its standard output. */
@@ -103,7 +130,9 @@ class BackupTest {
         builder.environment().putAll(MixedMember.SHORT_LIVED);
         var process = builder.start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", command[0], Files.readString(errors)).isZero();
+        assertThat(process.waitFor())
+                .as("%s: %s", command[0], Files.readString(errors))
+                .isZero();
         return output;
     }
 }

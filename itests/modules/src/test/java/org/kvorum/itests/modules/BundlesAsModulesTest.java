@@ -29,8 +29,11 @@ class BundlesAsModulesTest {
             Set.of("org.kvorum.arch", "org.kvorum.configadmin", "org.kvorum.health", "org.kvorum.shell");
 
     /** Bundles must offer these to frameworks and to ServiceLoader. */
-    private static final Set<String> CHOSEN_BY_NAME =
-            Set.of("org.kvorum.api.storage.StorageEngine", "org.kvorum.api.discovery.Discovery", "org.kvorum.api.backup.BackupFactory", "org.kvorum.api.backup.target.BackupTarget");
+    private static final Set<String> CHOSEN_BY_NAME = Set.of(
+            "org.kvorum.api.storage.StorageEngine",
+            "org.kvorum.api.discovery.Discovery",
+            "org.kvorum.api.backup.BackupFactory",
+            "org.kvorum.api.backup.target.BackupTarget");
 
     static Stream<BundleJar> bundles() throws IOException {
         return ModulePath.read().bundles().stream().map(BundleJar::new);

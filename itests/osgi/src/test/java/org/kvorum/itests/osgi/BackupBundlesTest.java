@@ -71,7 +71,9 @@ class BackupBundlesTest {
 
     private List<String> objects(String ending) throws IOException {
         try (var files = Files.walk(directory.resolve("backup"))) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> name.endsWith(ending)).toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(ending))
+                    .toList();
         } catch (NoSuchFileException | UncheckedIOException changing) {
             return List.of();
         }

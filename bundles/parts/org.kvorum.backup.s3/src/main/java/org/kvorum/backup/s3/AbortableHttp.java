@@ -27,7 +27,9 @@ final class AbortableHttp implements SdkHttpClient {
         var prepared = client.prepareRequest(request);
         // The parts of an unfinished upload would stay in the bucket, so their removal is still sent.
         if (request.httpRequest().method() == SdkHttpMethod.DELETE
-                && request.httpRequest().firstMatchingRawQueryParameter("uploadId").isPresent()) {
+                && request.httpRequest()
+                        .firstMatchingRawQueryParameter("uploadId")
+                        .isPresent()) {
             return prepared;
         }
         return new ExecutableHttpRequest() {

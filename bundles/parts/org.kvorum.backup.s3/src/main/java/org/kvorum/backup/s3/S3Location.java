@@ -38,13 +38,19 @@ record S3Location(String bucket, String prefix, String endpoint, String region, 
         require(match.matches(), "only the bucket is required");
         var prefix = decoded(Objects.requireNonNullElse(match.group(2), ""));
         var options = options(Objects.requireNonNullElse(match.group(3), ""));
-        var endpoint = first(options.get("endpoint"), variables.get("AWS_ENDPOINT_URL_S3"), variables.get("AWS_ENDPOINT_URL"));
+        var endpoint =
+                first(options.get("endpoint"), variables.get("AWS_ENDPOINT_URL_S3"), variables.get("AWS_ENDPOINT_URL"));
         boolean aws = endpoint.isEmpty();
         require(aws || ENDPOINT.matcher(endpoint).matches(), "the endpoint must be http://HOST or https://HOST");
-        var region = first(options.get("region"), variables.get("AWS_REGION"), variables.get("AWS_DEFAULT_REGION"), aws ? "" : ANY_REGION);
+        var region = first(
+                options.get("region"),
+                variables.get("AWS_REGION"),
+                variables.get("AWS_DEFAULT_REGION"),
+                aws ? "" : ANY_REGION);
         var pathStyle = options.getOrDefault("path-style", String.valueOf(!aws));
         require(pathStyle.equals("true") || pathStyle.equals("false"), "path-style must be true or false");
-        return new S3Location(match.group(1), prefix.isEmpty() ? "" : prefix + "/", endpoint, region, pathStyle.equals("true"));
+        return new S3Location(
+                match.group(1), prefix.isEmpty() ? "" : prefix + "/", endpoint, region, pathStyle.equals("true"));
     }
 
     private static Map<String, String> options(String query) {

@@ -65,7 +65,9 @@ final class S3Objects implements ObjectStore {
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .overrideConfiguration(calls -> calls.apiCallTimeout(CALL_TIMEOUT)
                         .scheduledExecutorService(timer)
-                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS).build()));
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(ATTEMPTS)
+                                .build()));
         if (!location.endpoint().isEmpty()) {
             builder.endpointOverride(URI.create(location.endpoint()));
         }
@@ -110,7 +112,8 @@ final class S3Objects implements ObjectStore {
     @Override
     public InputStream get(String name) throws IOException {
         try {
-            return new Download(name, client.getObject(get -> get.bucket(location.bucket()).key(location.prefix() + name)));
+            return new Download(
+                    name, client.getObject(get -> get.bucket(location.bucket()).key(location.prefix() + name)));
         } catch (NoSuchKeyException e) {
             throw new NoSuchFileException(location.describe(name), null, "no such object");
         } catch (SdkException | UncheckedIOException e) {
@@ -130,7 +133,8 @@ final class S3Objects implements ObjectStore {
         try {
             // An answer may be short, for example because folders count for its length.
             for (boolean more = true; more && found.size() < countMax; ) {
-                var page = client.listObjectsV2(request.maxKeys(countMax - found.size()).build());
+                var page = client.listObjectsV2(
+                        request.maxKeys(countMax - found.size()).build());
                 for (var object : page.contents()) {
                     // Some programs mark a folder with an object of its name.
                     if (!object.key().endsWith("/")) {

@@ -78,23 +78,35 @@ final class Upload extends OutputStream {
             return;
         }
         send(this::sendPart);
-        send(() -> client.completeMultipartUpload(end -> end.bucket(bucket).key(key).uploadId(unfinished).multipartUpload(all -> all.parts(parts))));
+        send(() -> client.completeMultipartUpload(
+                end -> end.bucket(bucket).key(key).uploadId(unfinished).multipartUpload(all -> all.parts(parts))));
         unfinished = null;
     }
 
     /** Removes the parts of an upload that has failed. */
     void abortIfUnfinished() throws IOException {
         if (unfinished != null) {
-            send(() -> client.abortMultipartUpload(abort -> abort.bucket(bucket).key(key).uploadId(unfinished).overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT))));
+            send(() -> client.abortMultipartUpload(abort -> abort.bucket(bucket)
+                    .key(key)
+                    .uploadId(unfinished)
+                    .overrideConfiguration(call -> call.apiCallTimeout(ABORT_TIMEOUT))));
         }
     }
 
     private void sendPart() {
         if (unfinished == null) {
-            unfinished = client.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
+            unfinished = client.createMultipartUpload(
+                            begin -> begin.bucket(bucket).key(key))
+                    .uploadId();
         }
         int number = parts.size() + 1;
-        var answer = client.uploadPart(part -> part.bucket(bucket).key(key).uploadId(unfinished).partNumber(number).contentMD5(md5()), body());
+        var answer = client.uploadPart(
+                part -> part.bucket(bucket)
+                        .key(key)
+                        .uploadId(unfinished)
+                        .partNumber(number)
+                        .contentMD5(md5()),
+                body());
         parts.add(CompletedPart.builder().partNumber(number).eTag(answer.eTag()).build());
         size = 0;
     }
@@ -109,7 +121,8 @@ final class Upload extends OutputStream {
 
     /** Unlike the other ways to make a body, this one does not copy the buffer. */
     private RequestBody body() {
-        return RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, size), size, "application/octet-stream");
+        return RequestBody.fromContentProvider(
+                () -> new ByteArrayInputStream(buffer, 0, size), size, "application/octet-stream");
     }
 
     private String md5() {

@@ -31,13 +31,25 @@ final class S3LocationTest {
         var general = Map.of("AWS_ENDPOINT_URL", "http://all", "AWS_DEFAULT_REGION", "default");
         var both = new HashMap<>(general);
         both.putAll(Map.of("AWS_ENDPOINT_URL_S3", "http://s3", "AWS_REGION", "own"));
-        assertThat(S3Location.parse("s3://b", general)).isEqualTo(new S3Location("b", "", "http://all", "default", true));
+        assertThat(S3Location.parse("s3://b", general))
+                .isEqualTo(new S3Location("b", "", "http://all", "default", true));
         assertThat(S3Location.parse("s3://b", both)).isEqualTo(new S3Location("b", "", "http://s3", "own", true));
-        assertThat(S3Location.parse("s3://b?endpoint=http://h&region=r", both)).isEqualTo(new S3Location("b", "", "http://h", "r", true));
+        assertThat(S3Location.parse("s3://b?endpoint=http://h&region=r", both))
+                .isEqualTo(new S3Location("b", "", "http://h", "r", true));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"s3:///p", "s3://id:hunter2@b", "s3://b?key=hunter2", "s3://b?region", "s3://b?endpoint=host:9000", "s3://b?endpoint=http://id:hunter2%40h", "s3://b?path-style=yes", "s3://b/p#q"})
+    @ValueSource(
+            strings = {
+                "s3:///p",
+                "s3://id:hunter2@b",
+                "s3://b?key=hunter2",
+                "s3://b?region",
+                "s3://b?endpoint=host:9000",
+                "s3://b?endpoint=http://id:hunter2%40h",
+                "s3://b?path-style=yes",
+                "s3://b/p#q"
+            })
     void refusesAWrongUrlWithoutRepeatingIt(String url) {
         assertThatThrownBy(() -> S3Location.parse(url, Map.of()))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -30,14 +30,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.backup.target.ObjectStore;
 import org.kvorum.env.system.SystemEnvironment;
 
-/** The requests on the wire, and answers that a real server seldom gives. The contract runs in {@code itests/process}. */
+/**
+ * The requests on the wire, and answers that a real server seldom gives. The contract runs in {@code itests/process}.
+ */
 final class S3RequestsTest {
     private static final byte[] TWO_PARTS = new byte[(8 << 20) + 1];
 
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    private final ObjectStore store = new S3Target().open("s3://bucket/p?endpoint=http://127.0.0.1:" + server.getAddress().getPort(), new SystemEnvironment());
+    private final ObjectStore store = new S3Target()
+            .open(
+                    "s3://bucket/p?endpoint=http://127.0.0.1:"
+                            + server.getAddress().getPort(),
+                    new SystemEnvironment());
     private volatile HttpHandler answers = S3RequestsTest::succeed;
 
     /** A request with its headers in lower case, and the MD5 of its body. */
@@ -48,9 +54,11 @@ final class S3RequestsTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 var headers = new HashMap<String, String>();
-                exchange.getRequestHeaders().forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
+                exchange.getRequestHeaders()
+                        .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
                 var line = exchange.getRequestMethod() + " " + exchange.getRequestURI();
-                requests.add(new Request(line, headers, md5(exchange.getRequestBody().readAllBytes())));
+                requests.add(
+                        new Request(line, headers, md5(exchange.getRequestBody().readAllBytes())));
                 answers.handle(exchange);
             }
         });
@@ -77,16 +85,19 @@ final class S3RequestsTest {
         store.put("large", out -> out.write(TWO_PARTS));
         store.delete("small");
 
-        assertThat(requests).extracting(Request::line).containsExactly(
-                "PUT /bucket/p/small",
-                "POST /bucket/p/large?uploads",
-                "PUT /bucket/p/large?partNumber=1&uploadId=u",
-                "PUT /bucket/p/large?partNumber=2&uploadId=u",
-                "POST /bucket/p/large?uploadId=u",
-                "DELETE /bucket/p/small");
+        assertThat(requests)
+                .extracting(Request::line)
+                .containsExactly(
+                        "PUT /bucket/p/small",
+                        "POST /bucket/p/large?uploads",
+                        "PUT /bucket/p/large?partNumber=1&uploadId=u",
+                        "PUT /bucket/p/large?partNumber=2&uploadId=u",
+                        "POST /bucket/p/large?uploadId=u",
+                        "DELETE /bucket/p/small");
         assertThat(requests).allSatisfy(request -> assertThat(request.headers().keySet())
                 .noneMatch(name -> name.matches("if-.*|.*checksum.*|x-amz-trailer|content-encoding|expect")));
-        assertThat(requests).filteredOn(request -> request.line().startsWith("PUT"))
+        assertThat(requests)
+                .filteredOn(request -> request.line().startsWith("PUT"))
                 .allSatisfy(request -> assertThat(request.headers()).containsEntry("content-md5", request.md5()));
     }
 
@@ -138,7 +149,9 @@ final class S3RequestsTest {
             throw new IOException("makes the server close the connection");
         };
         try (var in = store.get("o")) {
-            assertThatThrownBy(in::readAllBytes).isExactlyInstanceOf(IOException.class).hasMessageStartingWith("cannot read s3://bucket/p/o");
+            assertThatThrownBy(in::readAllBytes)
+                    .isExactlyInstanceOf(IOException.class)
+                    .hasMessageStartingWith("cannot read s3://bucket/p/o");
         }
     }
 
@@ -158,7 +171,8 @@ final class S3RequestsTest {
 
     private static String md5(byte[] body) {
         try {
-            return Base64.getEncoder().encodeToString(MessageDigest.getInstance("MD5").digest(body));
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("MD5").digest(body));
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError(e);
         }

@@ -54,7 +54,9 @@ final class Drafts {
                 }
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", FileFailure.text(e)).log("cannot delete an unfinished file of the backup");
+            LOG.atWarn()
+                    .addKeyValue("error", FileFailure.text(e))
+                    .log("cannot delete an unfinished file of the backup");
         }
     }
 }

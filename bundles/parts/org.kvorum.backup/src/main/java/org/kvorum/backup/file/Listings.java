@@ -55,7 +55,10 @@ final class Listings {
         while (at < names.size() && page.size() < countMax) {
             var name = names.get(at++);
             // Leaves out folders, and files that were deleted meanwhile.
-            environment.disk().sizeBytes(from.folder().resolve(name)).ifPresent(size -> page.add(new StoredObject(name, size)));
+            environment
+                    .disk()
+                    .sizeBytes(from.folder().resolve(name))
+                    .ifPresent(size -> page.add(new StoredObject(name, size)));
         }
         if (page.size() == FULL_PAGE) {
             rest.set(new Rest(from.folder(), names.get(at - 1), names.subList(at, names.size()), from.readNanos()));

@@ -41,7 +41,10 @@ final class FileTargetTest extends BackupTargetContract {
 
     @Override
     protected String unreachableUrl() throws IOException {
-        return Files.createFile(folder.resolve("file")).resolve("backup").toUri().toString();
+        return Files.createFile(folder.resolve("file"))
+                .resolve("backup")
+                .toUri()
+                .toString();
     }
 
     @ParameterizedTest
@@ -86,10 +89,11 @@ final class FileTargetTest extends BackupTargetContract {
             var environment = new Simulation(seed).newEnvironment("m");
             var disk = environment.disk();
             disk.cutPowerAfter(seed % 25);
-            var failure = catchThrowable(() -> target().open(SIMULATED, environment).put("t/log/o", out -> {
-                out.write(content, 0, 100_000);
-                out.write(content, 100_000, 100_000);
-            }));
+            var failure =
+                    catchThrowable(() -> target().open(SIMULATED, environment).put("t/log/o", out -> {
+                        out.write(content, 0, 100_000);
+                        out.write(content, 100_000, 100_000);
+                    }));
             outcomes.add(failure == null);
             disk.crash(new Random(seed));
             var found = disk.contentOf(Path.of("/mnt/backup/t/log/o"));
@@ -124,7 +128,14 @@ final class FileTargetTest extends BackupTargetContract {
         assertThat(store.list("f", "", 1000)).hasSize(1000);
         store.delete("f/11000");
         store.put("f/20000", out -> {});
-        assertThat(store.list("f", "10999", 1000)).extracting(StoredObject::name).hasSize(1000).startsWith("11001").endsWith("12000");
-        assertThat(store.list("f", "12000", 1000)).extracting(StoredObject::name).hasSize(500).endsWith("20000");
+        assertThat(store.list("f", "10999", 1000))
+                .extracting(StoredObject::name)
+                .hasSize(1000)
+                .startsWith("11001")
+                .endsWith("12000");
+        assertThat(store.list("f", "12000", 1000))
+                .extracting(StoredObject::name)
+                .hasSize(500)
+                .endsWith("20000");
     }
 }

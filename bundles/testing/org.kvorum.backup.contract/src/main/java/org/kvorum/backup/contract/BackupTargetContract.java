@@ -27,8 +27,8 @@ import org.kvorum.api.backup.target.StoredObject;
 import org.kvorum.env.system.SystemEnvironment;
 
 /**
- * The contract of {@link BackupTarget} and {@link ObjectStore} as tests. Every target must pass them: extend this class,
- * and return the target and its places.
+ * The contract of {@link BackupTarget} and {@link ObjectStore} as tests. Every target must pass them: extend this
+ * class, and return the target and its places.
  */
 public abstract class BackupTargetContract {
     /** More than two parts of a multipart upload, and no multiple of a usual buffer. */
@@ -108,7 +108,9 @@ public abstract class BackupTargetContract {
                     writeInPieces(content, out);
                 });
                 assertThat(calls).hasValue(1);
-                assertThat(Arrays.mismatch(read(store, "f" + size + "/o"), content)).as("first difference").isEqualTo(-1);
+                assertThat(Arrays.mismatch(read(store, "f" + size + "/o"), content))
+                        .as("first difference")
+                        .isEqualTo(-1);
                 assertThat(store.list("f" + size, "", PAGE)).containsExactly(new StoredObject("o", size));
             }
         }
@@ -188,7 +190,9 @@ public abstract class BackupTargetContract {
 
     @Test
     void listsALargeFolderInPagesWhileSeveralStoresFillIt() throws Exception {
-        var expected = IntStream.range(0, PAGE + WRITERS).mapToObj(i -> "o" + (10_000 + i)).toList();
+        var expected = IntStream.range(0, PAGE + WRITERS)
+                .mapToObj(i -> "o" + (10_000 + i))
+                .toList();
         var writers = IntStream.range(0, WRITERS)
                 .mapToObj(first -> (Callable<Integer>) () -> {
                     try (var store = open(url("a"))) {
@@ -338,7 +342,9 @@ public abstract class BackupTargetContract {
     }
 
     private static List<String> names(ObjectStore store, String folder, String after, int countMax) throws IOException {
-        return store.list(folder, after, countMax).stream().map(StoredObject::name).toList();
+        return store.list(folder, after, countMax).stream()
+                .map(StoredObject::name)
+                .toList();
     }
 
     private static byte[] bytes(String text) {

@@ -218,7 +218,10 @@ public final class Container {
             var found = context.getAllServiceReferences(BackupTarget.class.getName(), null);
             return found == null
                     ? List.of()
-                    : Stream.of(found).map(target -> String.valueOf(target.getProperty(BackupTarget.SCHEME))).sorted().toList();
+                    : Stream.of(found)
+                            .map(target -> String.valueOf(target.getProperty(BackupTarget.SCHEME)))
+                            .sorted()
+                            .toList();
         } catch (InvalidSyntaxException e) {
             throw new AssertionError("there is no filter", e);
         }

@@ -49,13 +49,17 @@ final class BackupStartTest {
             member.terminate();
             assertThat(StoredChunk.reach(backup, revision)).isTrue();
             assertIsQuiet(member);
-            assertThat(Files.readString(classes)).contains("org.kvorum.backup.file.", "com.github.luben.").doesNotContain("org.kvorum.backup.s3.", "software.amazon.");
+            assertThat(Files.readString(classes))
+                    .contains("org.kvorum.backup.file.", "com.github.luben.")
+                    .doesNotContain("org.kvorum.backup.s3.", "software.amazon.");
 
             member.setFlags(flags());
             member.start();
             put();
             member.terminate();
-            assertThat(Files.readString(classes)).contains("org.kvorum.server.").doesNotContain(" org.kvorum.backup.", "com.github.luben.");
+            assertThat(Files.readString(classes))
+                    .contains("org.kvorum.server.")
+                    .doesNotContain(" org.kvorum.backup.", "com.github.luben.");
         }
     }
 
@@ -66,17 +70,23 @@ final class BackupStartTest {
         var tokens = new CopyOnWriteArrayList<String>();
         var sts = tokenService(tokens);
         var variables = Map.of(
-                "KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-folder")),
-                "AWS_REGION", "us-east-1",
-                "AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/backup",
-                "AWS_WEB_IDENTITY_TOKEN_FILE", Files.writeString(directory.resolve("token"), "of-the-pod").toString(),
-                "AWS_ENDPOINT_URL_STS", "http://127.0.0.1:" + sts.getAddress().getPort());
+                "KVORUM_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-folder")),
+                "AWS_REGION",
+                "us-east-1",
+                "AWS_ROLE_ARN",
+                "arn:aws:iam::123456789012:role/backup",
+                "AWS_WEB_IDENTITY_TOKEN_FILE",
+                Files.writeString(directory.resolve("token"), "of-the-pod").toString(),
+                "AWS_ENDPOINT_URL_STS",
+                "http://127.0.0.1:" + sts.getAddress().getPort());
         try (var s3 = new S3Server(directory);
                 var member = member(variables, "--backup-to=" + s3.url("p"), "--isolate-bundles=" + isolated)) {
             member.start();
             member.awaitLine("saved an image in the backup", PATIENCE);
             long revision = put();
-            await("the backup", () -> Optional.of(revision).filter(wanted -> StoredChunk.reach(s3.folder("p"), wanted)));
+            await("the backup", () -> Optional.of(revision)
+                    .filter(wanted -> StoredChunk.reach(s3.folder("p"), wanted)));
             member.terminate();
             assertThat(tokens).isNotEmpty().allMatch(form -> form.contains("WebIdentityToken=of-the-pod"));
             assertIsQuiet(member);

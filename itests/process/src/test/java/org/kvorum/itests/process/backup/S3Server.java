@@ -20,7 +20,8 @@ public final class S3Server implements AutoCloseable {
     static final String SECRET = "not-a-real-secret";
 
     /** The variables that let a process use the server. */
-    public static final Map<String, String> CREDENTIALS = Map.of("AWS_ACCESS_KEY_ID", KEY_ID, "AWS_SECRET_ACCESS_KEY", SECRET);
+    public static final Map<String, String> CREDENTIALS =
+            Map.of("AWS_ACCESS_KEY_ID", KEY_ID, "AWS_SECRET_ACCESS_KEY", SECRET);
 
     private static final String BUCKET = "backups";
 
@@ -31,15 +32,17 @@ public final class S3Server implements AutoCloseable {
     /** Starts the server, and waits until it listens. */
     public S3Server(Path directory) throws IOException, InterruptedException {
         bucket = Files.createDirectories(directory.resolve("buckets").resolve(BUCKET));
-        var properties = Files.write(directory.resolve("s3proxy.properties"), List.of(
-                "s3proxy.endpoint=" + endpoint(),
-                "s3proxy.authorization=aws-v4",
-                "s3proxy.identity=" + KEY_ID,
-                "s3proxy.credential=" + SECRET,
-                // for the session token of a web identity
-                "s3proxy.ignore-unknown-headers=true",
-                "jclouds.provider=filesystem",
-                "jclouds.filesystem.basedir=" + bucket.getParent()));
+        var properties = Files.write(
+                directory.resolve("s3proxy.properties"),
+                List.of(
+                        "s3proxy.endpoint=" + endpoint(),
+                        "s3proxy.authorization=aws-v4",
+                        "s3proxy.identity=" + KEY_ID,
+                        "s3proxy.credential=" + SECRET,
+                        // for the session token of a web identity
+                        "s3proxy.ignore-unknown-headers=true",
+                        "jclouds.provider=filesystem",
+                        "jclouds.filesystem.basedir=" + bucket.getParent()));
         var log = directory.resolve("s3proxy.log");
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -52,8 +52,11 @@ final class S3TargetTest extends BackupTargetContract {
     @Test
     void aMissingBucketIsNeitherEmptyNorAMissingObject() {
         try (var store = open("s3://other/p?endpoint=" + server.endpoint())) {
-            assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageContainingAll("cannot list s3://other/p/f", "NoSuchBucket");
-            assertThatThrownBy(() -> store.get("f/o")).isExactlyInstanceOf(IOException.class).hasMessageContaining("NoSuchBucket");
+            assertThatThrownBy(() -> store.list("f", "", 1))
+                    .hasMessageContainingAll("cannot list s3://other/p/f", "NoSuchBucket");
+            assertThatThrownBy(() -> store.get("f/o"))
+                    .isExactlyInstanceOf(IOException.class)
+                    .hasMessageContaining("NoSuchBucket");
         }
     }
 }

@@ -24,7 +24,11 @@ public record StoredChunk(Path file, long first, long last, long revision) {
             for (var file : children(timeline.resolve("log"))) {
                 var name = NAME.matcher(file.getFileName().toString());
                 if (name.matches()) {
-                    chunks.add(new StoredChunk(file, Long.parseLong(name.group(3)), Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+                    chunks.add(new StoredChunk(
+                            file,
+                            Long.parseLong(name.group(3)),
+                            Long.parseLong(name.group(1)),
+                            Long.parseLong(name.group(2))));
                 }
             }
         }
@@ -46,6 +50,8 @@ public record StoredChunk(Path file, long first, long last, long revision) {
 
     private static List<Path> children(Path folder) {
         var names = folder.toFile().list();
-        return names == null ? List.of() : Stream.of(names).sorted().map(folder::resolve).toList();
+        return names == null
+                ? List.of()
+                : Stream.of(names).sorted().map(folder::resolve).toList();
     }
 }

@@ -19,11 +19,13 @@ import org.kvorum.itests.process.MemberProcess;
  */
 public record Utl(int status, String output) {
     /** Runs the program of the distribution with these variables and no others, until it ends. */
-    public static Utl run(Map<String, String> variables, List<String> arguments) throws IOException, InterruptedException {
+    public static Utl run(Map<String, String> variables, List<String> arguments)
+            throws IOException, InterruptedException {
         var member = MemberProcess.program();
         var installed = member.resolveSibling("kvorumutl");
         var program = Files.exists(installed) ? installed : member.resolveSibling("distro/target/kvorum/bin/kvorumutl");
-        var builder = new ProcessBuilder(Stream.concat(Stream.of(program.toString()), arguments.stream()).toList());
+        var builder = new ProcessBuilder(
+                Stream.concat(Stream.of(program.toString()), arguments.stream()).toList());
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         builder.environment().putAll(variables);

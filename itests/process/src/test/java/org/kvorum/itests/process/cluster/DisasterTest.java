@@ -80,13 +80,18 @@ class DisasterTest {
         s3 = new S3Server(directory);
         var keys = new X25519KeyPairGenerator().generateKeyPair();
         identity = Files.writeString(directory.resolve("identity"), keys.getPrivate() + "\n");
-        cluster = KvorumCluster.prepare(directory, 3, "--backup-to=" + s3.url(PREFIX), "--backup-recipients=" + keys.getPublic());
+        cluster = KvorumCluster.prepare(
+                directory, 3, "--backup-to=" + s3.url(PREFIX), "--backup-recipients=" + keys.getPublic());
         cluster.members().forEach(member -> member.process().setVariables(S3Server.CREDENTIALS));
         cluster.startAll();
         cluster.awaitHealthy();
         var client = cluster.member(0).client();
         lease = get(client.getLeaseClient().grant(3600)).getID();
-        get(client.getKVClient().put(bytes("leased"), bytes("v"), PutOption.builder().withLeaseId(lease).build()));
+        get(client.getKVClient()
+                .put(
+                        bytes("leased"),
+                        bytes("v"),
+                        PutOption.builder().withLeaseId(lease).build()));
 
         var load = new Thread(this::write, "load");
         load.start();
@@ -150,7 +155,8 @@ class DisasterTest {
     }
 
     private void awaitBackupOf(long revision) {
-        await("revision " + revision + " in the backup", () -> Optional.of(true).filter(any -> StoredChunk.reach(s3.folder(PREFIX), revision)));
+        await("revision " + revision + " in the backup", () -> Optional.of(true)
+                .filter(any -> StoredChunk.reach(s3.folder(PREFIX), revision)));
     }
 
     @AfterAll
@@ -165,10 +171,15 @@ class DisasterTest {
     @Test
     void theNewClusterLacksOnlyTheLastChunkAndBacksUpBesideTheOldOne() throws Exception {
         var old = lastTimeline(s3.folder(PREFIX));
-        assertThat(old.get(0).revision()).as("one timeline has all changes of the leader").isLessThanOrEqualTo(beforeChanges);
+        assertThat(old.get(0).revision())
+                .as("one timeline has all changes of the leader")
+                .isLessThanOrEqualTo(beforeChanges);
 
         var first = restore(cluster.member(0), List.of("--latest"));
-        var sameMoment = first.lines().filter(line -> line.startsWith("  --timeline")).findFirst().orElseThrow();
+        var sameMoment = first.lines()
+                .filter(line -> line.startsWith("  --timeline"))
+                .findFirst()
+                .orElseThrow();
         for (var member : cluster.members().subList(1, 3)) {
             restore(member, List.of(sameMoment.strip().split(" ", -1)));
         }
@@ -179,8 +190,12 @@ class DisasterTest {
         long keys = Asked.count(member, "load/");
         assertThat(keys).isBetween(safe, acknowledged.get() + 1);
         assertThat(Asked.read(member, "load/" + (keys - 1))).isNotNull();
-        assertThat(Asked.read(member, "load/" + keys)).as("no key is missing before the last one").isNull();
-        var restoredLease = get(member.client().getLeaseClient().timeToLive(lease, LeaseOption.builder().withAttachedKeys().build()));
+        assertThat(Asked.read(member, "load/" + keys))
+                .as("no key is missing before the last one")
+                .isNull();
+        var restoredLease = get(member.client()
+                .getLeaseClient()
+                .timeToLive(lease, LeaseOption.builder().withAttachedKeys().build()));
         assertThat(restoredLease.getKeys()).containsExactly(bytes("leased"));
 
         long revision = Asked.putSoon(member, "after", "the restore");
@@ -192,9 +207,14 @@ class DisasterTest {
         }
 
         var now = objectsNow();
-        objects.forEach((name, content) -> assertThat(now.remove(name)).as("%s", name).isEqualTo(content));
-        assertThat(now.keySet()).noneMatch(name -> name.startsWith(old.get(0).timeline().getFileName()));
-        assertThat(utl(PREFIX, List.of("backup", "verify", "--scratch-dir=" + directory)).success()).contains("is verified").doesNotContain("timeline " + old.get(0).timeline().getFileName());
+        objects.forEach(
+                (name, content) -> assertThat(now.remove(name)).as("%s", name).isEqualTo(content));
+        assertThat(now.keySet())
+                .noneMatch(name -> name.startsWith(old.get(0).timeline().getFileName()));
+        assertThat(utl(PREFIX, List.of("backup", "verify", "--scratch-dir=" + directory))
+                        .success())
+                .contains("is verified")
+                .doesNotContain("timeline " + old.get(0).timeline().getFileName());
     }
 
     @ParameterizedTest
@@ -212,18 +232,21 @@ class DisasterTest {
         long reachable = chunks.get(at - 1).revision();
         var data = directory.resolve("from-" + damage);
 
-        assertThat(utl(damage.name(), List.of("restore", "--latest", "--data-dir=" + data)).failure())
+        assertThat(utl(damage.name(), List.of("restore", "--latest", "--data-dir=" + data))
+                        .failure())
                 .contains("The last moment that can be reached is revision " + reachable + " at ");
 
         assertThat(data.resolve("member")).doesNotExist();
-        assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data)).success())
+        assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
+                        .success())
                 .contains("Restored revision " + reachable + " at ");
     }
 
     @Test
     void wrongCredentialsAreNamed() throws Exception {
         var wrong = Map.of("AWS_ACCESS_KEY_ID", "somebody", "AWS_SECRET_ACCESS_KEY", "hunter2");
-        assertThat(Utl.run(wrong, List.of("backup", "list", "--from", s3.url(PREFIX))).failure())
+        assertThat(Utl.run(wrong, List.of("backup", "list", "--from", s3.url(PREFIX)))
+                        .failure())
                 .contains("cannot list s3://backups/cluster/", "InvalidAccessKeyId")
                 .doesNotContain("hunter2");
     }
@@ -232,14 +255,21 @@ class DisasterTest {
     private static List<StoredChunk> lastTimeline(Path backup) {
         var all = StoredChunk.in(backup);
         var last = Collections.max(all, Comparator.comparingLong(StoredChunk::last));
-        return all.stream().filter(chunk -> chunk.timeline().equals(last.timeline())).toList();
+        return all.stream()
+                .filter(chunk -> chunk.timeline().equals(last.timeline()))
+                .toList();
     }
 
-    /** Returns the place of a chunk between others, whose entries no other chunk has: two leaders may write the same. */
+    /**
+     * Returns the place of a chunk between others, whose entries no other chunk has: two leaders may write the same.
+     */
     private static int lastIrreplaceable(List<StoredChunk> chunks) {
         for (int at = chunks.size() - 2; at > 0; at--) {
             var chunk = chunks.get(at);
-            if (chunks.stream().filter(other -> other.first() <= chunk.last() && chunk.first() <= other.last()).count() == 1) {
+            if (chunks.stream()
+                            .filter(other -> other.first() <= chunk.last() && chunk.first() <= other.last())
+                            .count()
+                    == 1) {
                 return at;
             }
         }

@@ -55,8 +55,10 @@ final class PlainObjects implements ObjectStore {
     public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
         try (var files = Files.list(path(folder))) {
             return files.filter(Files::isRegularFile)
-                    .map(file -> new StoredObject(file.getFileName().toString(), file.toFile().length()))
-                    .filter(object -> !object.name().startsWith(".") && object.name().compareTo(after) > 0)
+                    .map(file -> new StoredObject(
+                            file.getFileName().toString(), file.toFile().length()))
+                    .filter(object ->
+                            !object.name().startsWith(".") && object.name().compareTo(after) > 0)
                     .sorted(Comparator.comparing(StoredObject::name))
                     .limit(countMax)
                     .toList();
