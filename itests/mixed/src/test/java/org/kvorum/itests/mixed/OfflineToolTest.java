@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @WithEtcd
 class OfflineToolTest {
     private final Path etcdutl = Kind.ETCD.tool("etcdutl");
-    private final Path kvorumutl = Kind.KVORUM.program().resolveSibling("kvorumutl");
+    private final Path kvorumutl = kvorumutl();
 
     @TempDir
     Path directory;
@@ -65,6 +65,12 @@ class OfflineToolTest {
             member.restart();
             assertThat(etcdctl(member, "get key -w fields")).contains("\"Revision\" : 1005", "\"Value\" : \"2\"");
         }
+    }
+
+    /** The server is the program of a distribution, or the script in the repository, which builds one. */
+    private static Path kvorumutl() {
+        var beside = Kind.KVORUM.program().resolveSibling("kvorumutl");
+        return Files.exists(beside) ? beside : beside.resolveSibling("distro/target/kvorum/bin/kvorumutl");
     }
 
     private String etcdctl(MixedMember member, String words) throws Exception {
