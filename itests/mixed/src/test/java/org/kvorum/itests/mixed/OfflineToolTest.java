@@ -36,12 +36,14 @@ class OfflineToolTest {
                     .isOne();
             member.terminate();
 
+            // etcdutl hashkv changes its file.
+            Files.copy(directory.resolve("backup.db"), directory.resolve("copy.db"));
             for (var words : List.of(
                     "snapshot status backup.db -w table",
                     "snapshot status backup.db -w json",
                     "snapshot restore backup.db --mark-compacted",
-                    "hashkv backup.db --rev 4 -w fields",
-                    "hashkv backup.db --rev 2",
+                    "hashkv copy.db --rev 4 -w fields",
+                    "hashkv copy.db --rev 2",
                     "migrate --target-version 3.8 --data-dir " + data)) {
                 assertThat(run(kvorumutl, words)).as(words).isEqualTo(run(etcdutl, words));
             }
