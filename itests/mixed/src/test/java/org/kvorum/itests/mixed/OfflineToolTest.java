@@ -50,7 +50,8 @@ class OfflineToolTest {
 
             succeed(kvorumutl, "defrag --data-dir " + data);
             succeed(kvorumutl, "migrate --target-version 3.6 --data-dir " + data);
-            assertThat(succeed(etcdutl, "snapshot status " + data.resolve("member/snap/db"))).endsWith("3.6.0\n");
+            assertThat(succeed(etcdutl, "snapshot status " + data.resolve("member/snap/db")))
+                    .endsWith("3.6.0\n");
             assertThat(succeed(kvorumutl, "check --data-dir " + data)).contains("consistency: ok");
             member.restart();
             assertThat(etcdctl(member, "get key --print-value-only")).isEqualTo("2\n");
@@ -83,7 +84,9 @@ class OfflineToolTest {
 
     private String succeed(Path program, String words) throws Exception {
         var result = run(program, words);
-        assertThat(result.code()).as(Files.readString(directory.resolve("errors"))).isZero();
+        assertThat(result.code())
+                .as(Files.readString(directory.resolve("errors")))
+                .isZero();
         return result.output();
     }
 
