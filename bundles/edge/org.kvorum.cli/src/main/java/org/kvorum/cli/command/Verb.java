@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.command;
 
+import org.osgi.annotation.versioning.ConsumerType;
+
 /** Runs a command. */
+@ConsumerType
 @FunctionalInterface
 public interface Verb {
     /** The exit code of a command that runs until it is interrupted: 128 + SIGINT, as in a shell. */

@@ -3,8 +3,10 @@ package org.kvorum.cli.reply;
 
 import com.google.protobuf.Message;
 import org.kvorum.cli.text.Table;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** The output of a command in each format. Not every reply supports all of them. */
+@ConsumerType
 public interface Reply {
     /** Prints the simple format. */
     void simple(Simple simple);
