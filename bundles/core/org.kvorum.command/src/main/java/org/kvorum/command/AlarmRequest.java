@@ -15,6 +15,24 @@ import org.kvorum.bytes.WireWriter;
  * @param alarm 0 none, 1 NOSPACE, 2 CORRUPT
  */
 public record AlarmRequest(int action, long memberId, int alarm) implements Command {
+    /** The action that lists alarms. */
+    public static final int GET = 0;
+
+    /** The action that raises an alarm. */
+    public static final int ACTIVATE = 1;
+
+    /** The action that clears an alarm. */
+    public static final int DEACTIVATE = 2;
+
+    /** No kind of alarm; in a list, all kinds. */
+    public static final int NONE = 0;
+
+    /** The alarm for a quota that is used up. */
+    public static final int NOSPACE = 1;
+
+    /** The alarm for members whose data differs. */
+    public static final int CORRUPT = 2;
+
     /** Reads the message. */
     public static AlarmRequest decode(Bytes message) {
         return new AlarmRequest((int) findNumber(1, message), findNumber(2, message), (int) findNumber(3, message));

@@ -10,8 +10,8 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.Setting;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.ClusterMemberAttrSet;
-import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.CorruptionChecks;
 import org.kvorum.server.cluster.Downgrades;
@@ -113,7 +113,7 @@ final class ClusterAssembly {
                 isLeader,
                 runtime.lifecycle()::isClosed);
         corruptionChecks = new CorruptionChecks(
-                own, membership, peers::client, member -> proposer.raiseAlarm(member, Alarms.CORRUPT));
+                own, membership, peers::client, member -> proposer.raiseAlarm(member, AlarmRequest.CORRUPT));
         Supplier<CompletableFuture<ApplyResult>> publication = () -> {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);
             return proposer.propose(

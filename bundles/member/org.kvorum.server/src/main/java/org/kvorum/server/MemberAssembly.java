@@ -23,10 +23,10 @@ import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.wal.WalFactory;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
-import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
 import org.kvorum.server.cluster.LivingMembers;
@@ -398,7 +398,7 @@ final class MemberAssembly {
         watchdog.start(new Watchdog.Consensus(
                 () -> raft.consensus.view().commit(),
                 raft.applied::get,
-                () -> state.machine.alarms().list(Alarms.CORRUPT).stream()
+                () -> state.machine.alarms().list(AlarmRequest.CORRUPT).stream()
                         .anyMatch(alarm -> alarm.memberId() == data.memberId()),
                 raft.consensus::setIneligible));
     }

@@ -18,9 +18,6 @@ import org.kvorum.command.AlarmRequest;
 
 /** Health checks of real members. */
 class MemberCheckTest {
-    private static final int NOSPACE = 1;
-    private static final int CORRUPT = 2;
-
     @TempDir
     private Path directory;
 
@@ -30,9 +27,9 @@ class MemberCheckTest {
             var member = cluster.member("a");
             assertThat(wrong(member, MemberCheck.live())).isEmpty();
             assertThat(wrong(member, MemberCheck.ready())).isEmpty();
-            raise(member, NOSPACE);
+            raise(member, AlarmRequest.NOSPACE);
             assertThat(wrong(member, MemberCheck.ready())).isEmpty();
-            raise(member, CORRUPT);
+            raise(member, AlarmRequest.CORRUPT);
             assertThat(wrong(member, MemberCheck.ready()))
                     .containsExactly(Map.entry(DATA_CORRUPTION, "alarm activated: CORRUPT"));
             assertThat(wrong(member, MemberCheck.live())).isEmpty();

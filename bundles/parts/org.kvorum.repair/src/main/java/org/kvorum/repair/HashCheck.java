@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 final class HashCheck implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(HashCheck.class);
-    private static final int CORRUPT = 2;
-    private static final int ACTIVATE = 1;
-    private static final int DEACTIVATE = 2;
 
     /** The time for one answer. A member reads all of its records for it. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -152,7 +149,7 @@ final class HashCheck implements Duty {
             supervised.differs("after log index " + now.status().appliedIndex() + ", this member is at revision "
                     + now.status().revision() + ", and the majority is not");
         }
-        boolean alarm = !member.maintenance().alarms(CORRUPT).isEmpty();
+        boolean alarm = !member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty();
         dueNanos = alarm && !alarmed ? now.nanos() : dueNanos;
         alarmed = alarm;
         if (!comparing
@@ -278,8 +275,8 @@ final class HashCheck implements Duty {
     }
 
     private void raise(long id, String finding) {
-        if (member.maintenance().alarms(CORRUPT).stream().noneMatch(alarm -> alarm.memberId() == id)) {
-            propose(new AlarmRequest(ACTIVATE, id, CORRUPT), "raise-corrupt-alarm", finding);
+        if (member.maintenance().alarms(AlarmRequest.CORRUPT).stream().noneMatch(alarm -> alarm.memberId() == id)) {
+            propose(new AlarmRequest(AlarmRequest.ACTIVATE, id, AlarmRequest.CORRUPT), "raise-corrupt-alarm", finding);
         }
     }
 
@@ -289,11 +286,11 @@ final class HashCheck implements Duty {
             return;
         }
         boolean all = then.voters().stream().allMatch(voter -> agreeing.contains(voter.id()));
-        for (var alarm : member.maintenance().alarms(CORRUPT)) {
+        for (var alarm : member.maintenance().alarms(AlarmRequest.CORRUPT)) {
             long id = alarm.memberId();
             if (id == then.ownId() || (all && then.members().stream().noneMatch(each -> each.id() == id))) {
                 propose(
-                        new AlarmRequest(DEACTIVATE, id, CORRUPT),
+                        new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.CORRUPT),
                         "disarm-corrupt-alarm",
                         "the members have the same keys");
             }

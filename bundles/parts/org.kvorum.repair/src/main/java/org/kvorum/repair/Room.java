@@ -18,9 +18,6 @@ import org.kvorum.command.AlarmRequest;
  * @param alarm whether this member has the alarm {@code NOSPACE}
  */
 record Room(long size, long inUse, long quota, long diskFree, boolean alarm) {
-    /** The kind of the alarm in etcd's protocol. */
-    static final int NOSPACE = 1;
-
     static Room of(MemberStatus status, SpaceStatus space) {
         return new Room(
                 status.dbSizeBytes(),
@@ -33,7 +30,7 @@ record Room(long size, long inUse, long quota, long diskFree, boolean alarm) {
     /** Returns the members that have the alarm {@code NOSPACE}. */
     static List<Long> alarmed(MemberStatus status) {
         return status.alarms().stream()
-                .filter(alarm -> alarm.alarm() == NOSPACE)
+                .filter(alarm -> alarm.alarm() == AlarmRequest.NOSPACE)
                 .map(AlarmRequest::memberId)
                 .toList();
     }

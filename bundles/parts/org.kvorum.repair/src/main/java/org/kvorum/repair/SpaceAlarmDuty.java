@@ -14,9 +14,6 @@ import org.slf4j.LoggerFactory;
 final class SpaceAlarmDuty implements Duty {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarmDuty.class);
 
-    /** The action in etcd's protocol. */
-    private static final int DEACTIVATE = 2;
-
     private final Context context;
     private final SupervisedMember supervised;
     private volatile boolean hasRoom;
@@ -53,7 +50,7 @@ final class SpaceAlarmDuty implements Duty {
         clearing = true;
         var unused = supervised
                 .member()
-                .propose(new AlarmRequest(DEACTIVATE, id, Room.NOSPACE), Caller.process())
+                .propose(new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.NOSPACE), Caller.process())
                 .whenComplete((done, failure) -> supervised.loop().execute(() -> ended(id, why, failure)));
     }
 

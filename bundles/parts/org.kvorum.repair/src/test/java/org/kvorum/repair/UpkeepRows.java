@@ -36,7 +36,7 @@ final class UpkeepRows {
             own = words.contains("self") ? id : own;
             leader = words.contains("leader") ? id : leader;
             if (words.contains("alarm")) {
-                alarms.add(new AlarmRequest(0, id, Room.NOSPACE));
+                alarms.add(new AlarmRequest(0, id, AlarmRequest.NOSPACE));
             }
             if (!words.contains("removed")) {
                 members.add(new MemberInfo(id, "m" + id, List.of(), List.of(), words.contains("learner")));

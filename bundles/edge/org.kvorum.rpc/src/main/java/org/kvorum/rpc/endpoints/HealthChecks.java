@@ -16,7 +16,6 @@ import org.kvorum.text.JsonString;
 
 /** {@code /health}, {@code /livez} and {@code /readyz}. */
 final class HealthChecks {
-    private static final int CORRUPT = 2;
     private static final String OK = "";
 
     private final Member member;
@@ -120,7 +119,7 @@ final class HealthChecks {
     private static String alarmName(AlarmRequest alarm) {
         return switch (alarm.alarm()) {
             case 1 -> "NOSPACE";
-            case CORRUPT -> "CORRUPT";
+            case AlarmRequest.CORRUPT -> "CORRUPT";
             default -> "UNKNOWN";
         };
     }

@@ -33,8 +33,6 @@ import org.kvorum.proto.etcdserverpb.StatusResponse;
 public final class MaintenanceService extends MemberService {
     private static final int STATUS_BYTES = 256;
     private static final int ALARM_BYTES = 20;
-    private static final int GET = 0;
-    private static final int DEACTIVATE = 2;
 
     /** Creates the service. */
     public MaintenanceService(Member member) {
@@ -60,7 +58,7 @@ public final class MaintenanceService extends MemberService {
     private void alarm(RpcContext context, Bytes message, UnaryReply reply) {
         var request = AlarmRequest.decode(message);
         var caller = context.caller();
-        if (request.action() > DEACTIVATE || request.action() < GET) {
+        if (request.action() > AlarmRequest.DEACTIVATE || request.action() < AlarmRequest.GET) {
             var nothing = member.admit(
                     Request.of(request),
                     caller,

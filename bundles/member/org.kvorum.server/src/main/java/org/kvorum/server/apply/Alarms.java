@@ -16,14 +16,6 @@ import org.kvorum.proto.etcdserverpb.AlarmMember;
 
 /** The active alarms, in the alarm bucket. Changed on the apply loop, read on any thread. */
 public final class Alarms {
-    public static final int NONE = 0;
-    public static final int NOSPACE = 1;
-    public static final int CORRUPT = 2;
-
-    static final int GET = 0;
-    public static final int ACTIVATE = 1;
-    static final int DEACTIVATE = 2;
-
     private final Backend backend;
     private final Metrics.Gauge shown;
     private volatile List<AlarmRequest> active;
@@ -52,7 +44,7 @@ public final class Alarms {
     }
 
     private void show(AlarmRequest alarm, int value) {
-        shown.set(value, Long.toHexString(alarm.memberId()), alarm.alarm() == CORRUPT ? "CORRUPT" : "NOSPACE");
+        shown.set(value, Long.toHexString(alarm.memberId()), alarm.alarm() == AlarmRequest.CORRUPT ? "CORRUPT" : "NOSPACE");
     }
 
     private static List<AlarmRequest> read(Backend backend) {
@@ -68,7 +60,7 @@ public final class Alarms {
 
     /** Returns the active alarms of the kind, all of them for {@link #NONE}. */
     public List<AlarmRequest> list(int kind) {
-        return kind == NONE
+        return kind == AlarmRequest.NONE
                 ? active
                 : active.stream().filter(alarm -> alarm.alarm() == kind).toList();
     }
@@ -85,18 +77,18 @@ public final class Alarms {
     /** Executes a request and returns the affected alarms. */
     List<AlarmRequest> apply(AlarmRequest request) {
         return switch (request.action()) {
-            case GET -> list(request.alarm());
-            case ACTIVATE -> activate(request);
-            case DEACTIVATE -> deactivate(request);
+            case AlarmRequest.GET -> list(request.alarm());
+            case AlarmRequest.ACTIVATE -> activate(request);
+            case AlarmRequest.DEACTIVATE -> deactivate(request);
             default -> List.of();
         };
     }
 
     private List<AlarmRequest> activate(AlarmRequest request) {
-        if (request.alarm() == NONE) {
+        if (request.alarm() == AlarmRequest.NONE) {
             return List.of();
         }
-        var alarm = new AlarmRequest(GET, request.memberId(), request.alarm());
+        var alarm = new AlarmRequest(AlarmRequest.GET, request.memberId(), request.alarm());
         if (!active.contains(alarm)) {
             backend.put(Bucket.ALARM, encode(alarm), Bytes.EMPTY);
             var changed = new ArrayList<>(active);
@@ -108,7 +100,7 @@ public final class Alarms {
     }
 
     private List<AlarmRequest> deactivate(AlarmRequest request) {
-        var alarm = new AlarmRequest(GET, request.memberId(), request.alarm());
+        var alarm = new AlarmRequest(AlarmRequest.GET, request.memberId(), request.alarm());
         if (!active.contains(alarm)) {
             return List.of();
         }
@@ -128,7 +120,7 @@ public final class Alarms {
 
     private static AlarmRequest decode(Bytes message) {
         long memberId = 0;
-        int kind = NONE;
+        int kind = AlarmRequest.NONE;
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
@@ -137,6 +129,6 @@ public final class Alarms {
                 default -> in.skip();
             }
         }
-        return new AlarmRequest(GET, memberId, kind);
+        return new AlarmRequest(AlarmRequest.GET, memberId, kind);
     }
 }

@@ -2,6 +2,7 @@
 package org.kvorum.server.apply;
 
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
@@ -17,7 +18,7 @@ public record CorruptGuard(Alarms alarms, CommandExecutor next) implements Comma
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {
         var command = request.command();
-        return alarms.isActive(Alarms.CORRUPT) && changesData(command)
+        return alarms.isActive(AlarmRequest.CORRUPT) && changesData(command)
                 ? new Outcome.Refused(ErrorCode.CORRUPT)
                 : next.execute(request, index, wanted);
     }

@@ -2,6 +2,7 @@
 package org.kvorum.server.apply;
 
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Outcome;
 
@@ -10,7 +11,7 @@ public record SpaceGuard(Alarms alarms, CommandExecutor next) implements Command
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {
         var command = request.command();
-        return alarms.isActive(Alarms.NOSPACE) && 0 < Quota.cost(command)
+        return alarms.isActive(AlarmRequest.NOSPACE) && 0 < Quota.cost(command)
                 ? new Outcome.Refused(ErrorCode.NO_SPACE)
                 : next.execute(request, index, wanted);
     }

@@ -14,7 +14,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.Envelope;
-import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.RequestTimes;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.Proposal;
@@ -86,7 +85,7 @@ public record Proposer(
      * @param memberId the member that it is about, 0 if that is unknown
      */
     public void raiseAlarm(long memberId, int kind) {
-        consensus.propose(new Proposal.Untracked(envelope(new AlarmRequest(Alarms.ACTIVATE, memberId, kind))));
+        consensus.propose(new Proposal.Untracked(envelope(new AlarmRequest(AlarmRequest.ACTIVATE, memberId, kind))));
     }
 
     private Bytes envelope(Command command) {

@@ -4,7 +4,7 @@ package org.kvorum.server.request;
 import java.util.function.LongSupplier;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.server.apply.Alarms;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.StateMachine;
@@ -38,6 +38,6 @@ public record StatusReporter(
                 state.backend().sizeBytes(),
                 sizeInUse,
                 options.quotaBytes(),
-                state.alarms().list(Alarms.NONE));
+                state.alarms().list(AlarmRequest.NONE));
     }
 }

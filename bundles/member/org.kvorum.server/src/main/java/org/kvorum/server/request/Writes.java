@@ -14,7 +14,6 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
-import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
@@ -71,7 +70,7 @@ public final class Writes {
         if (!quota.admits(command)) {
             reportShortage();
             // Answer only after the alarm is active, so that the client can see it.
-            return proposer.propose(new AlarmRequest(Alarms.ACTIVATE, memberId, Alarms.NOSPACE))
+            return proposer.propose(new AlarmRequest(AlarmRequest.ACTIVATE, memberId, AlarmRequest.NOSPACE))
                     .handle((raised, failure) -> {
                         throw new RequestException(ErrorCode.NO_SPACE);
                     });
@@ -120,12 +119,12 @@ public final class Writes {
     /** Raises the space alarm, which refuses writes on all members. Does not wait for the result. */
     public void raiseSpaceAlarm() {
         reportShortage();
-        proposer.raiseAlarm(memberId, Alarms.NOSPACE);
+        proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
     }
 
     /** Logs the reason once for each alarm, because clients get only etcd's error text, without it. */
     private void reportShortage() {
-        if (!state.alarms().isActive(Alarms.NOSPACE)) {
+        if (!state.alarms().isActive(AlarmRequest.NOSPACE)) {
             LOG.atWarn().addKeyValue("reason", quota.shortage()).log("no space for more data; raising alarm");
         }
     }

@@ -23,7 +23,6 @@ import org.kvorum.command.CompactionRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
-import org.kvorum.server.apply.Alarms;
 
 /** One of three members has a damaged value on its disk. The checks detect this with every durable engine. */
 class CorruptionChecksTest {
@@ -76,7 +75,7 @@ class CorruptionChecksTest {
         }
         LocalCluster.await(() -> cluster.members().stream()
                 .allMatch(member -> member.keys().store().revision() == 11));
-        assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).isEmpty();
+        assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).isEmpty();
         cluster.stop("c");
         damage(RealParts.engine(engine), directory.resolve("c/member").resolve(store));
         cluster.restart("c");
@@ -107,13 +106,13 @@ class CorruptionChecksTest {
         var damaged = cluster.member("c");
         boolean led = damaged.isLeader();
         LocalCluster.await(
-                () -> !cluster.leader().maintenance().alarms(Alarms.NONE).isEmpty());
+                () -> !cluster.leader().maintenance().alarms(AlarmRequest.NONE).isEmpty());
         led |= damaged.isLeader();
-        var alarm = new AlarmRequest(0, damaged.memberId(), Alarms.CORRUPT);
+        var alarm = new AlarmRequest(0, damaged.memberId(), AlarmRequest.CORRUPT);
         if (led) {
-            assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).doesNotContain(alarm);
+            assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).doesNotContain(alarm);
         } else {
-            assertThat(cluster.leader().maintenance().alarms(Alarms.NONE)).containsExactly(alarm);
+            assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).containsExactly(alarm);
         }
     }
 }

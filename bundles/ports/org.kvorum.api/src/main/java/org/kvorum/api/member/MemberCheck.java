@@ -8,6 +8,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.RangeRequest;
 
 /**
@@ -24,8 +25,6 @@ public enum MemberCheck {
     LINEARIZABLE_READ("linearizable_read"),
     /** The member is a voter. */
     NON_LEARNER("non_learner");
-
-    private static final int CORRUPT = 2;
 
     private final String id;
 
@@ -58,7 +57,7 @@ public enum MemberCheck {
             return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
         }
         return switch (this) {
-            case DATA_CORRUPTION -> answer(!member.maintenance().alarms(CORRUPT).isEmpty(), "alarm activated: CORRUPT");
+            case DATA_CORRUPTION -> answer(!member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty(), "alarm activated: CORRUPT");
             case SERIALIZABLE_READ -> read(member, true);
             case LINEARIZABLE_READ -> read(member, false);
             case NON_LEARNER -> answer(member.status().learner(), "not supported for learner");

@@ -9,6 +9,7 @@ import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.client.diagnosis.MemberState.Condition;
+import org.kvorum.command.AlarmRequest;
 
 /**
  * Decides how each member is.
@@ -62,7 +63,7 @@ record Conditions(Facts facts, List<Observation> observations) {
         if (found.isPresent()) {
             return Optional.of(new Reason(Condition.DAMAGED, found.get().reason()));
         }
-        if (Roster.alarmed(observations, Roster.CORRUPT).contains(id)) {
+        if (Roster.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
             return Optional.of(new Reason(Condition.DAMAGED, "the alarm CORRUPT names it"));
         }
         return differsFromMajority(id)

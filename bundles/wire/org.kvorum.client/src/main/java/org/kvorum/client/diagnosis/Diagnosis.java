@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.api.member.RepairEvent;
+import org.kvorum.command.AlarmRequest;
 
 /**
  * The judgement of a cluster.
@@ -82,8 +83,8 @@ public record Diagnosis(
             return Verdict.MAJORITY_LOST;
         }
         if (!roster.majorityWorks()
-                || !roster.alarmed(Roster.NOSPACE).isEmpty()
-                || !roster.alarmed(Roster.CORRUPT).isEmpty()) {
+                || !roster.alarmed(AlarmRequest.NOSPACE).isEmpty()
+                || !roster.alarmed(AlarmRequest.CORRUPT).isEmpty()) {
             return Verdict.UNAVAILABLE;
         }
         return findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE)

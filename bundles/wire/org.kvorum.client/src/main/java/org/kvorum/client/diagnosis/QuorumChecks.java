@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.client.diagnosis.Finding.Topic;
 import org.kvorum.client.diagnosis.MemberState.Condition;
+import org.kvorum.command.AlarmRequest;
 
 /** Finds what concerns all members at once: the majority, the leader, and whether they have the same data. */
 final class QuorumChecks {
@@ -75,7 +76,7 @@ final class QuorumChecks {
     }
 
     private static Optional<Finding> corruption(Roster roster) {
-        return roster.alarmed(Roster.CORRUPT).isEmpty()
+        return roster.alarmed(AlarmRequest.CORRUPT).isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         CRITICAL,

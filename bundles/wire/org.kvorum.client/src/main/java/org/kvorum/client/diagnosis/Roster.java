@@ -17,9 +17,6 @@ import org.kvorum.command.AlarmRequest;
  * @param strangers the observations of servers that are not members
  */
 record Roster(List<MemberState> members, List<Observation> strangers) {
-    static final int NOSPACE = 1;
-    static final int CORRUPT = 2;
-
     static Roster of(Facts facts) {
         var witness = witness(facts.observations());
         if (witness.isEmpty()) {

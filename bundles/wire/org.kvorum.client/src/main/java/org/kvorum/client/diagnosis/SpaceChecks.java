@@ -18,6 +18,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.client.diagnosis.Finding.Topic;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.text.HumanSize;
 import org.kvorum.text.JsonString;
 
@@ -36,7 +37,7 @@ final class SpaceChecks {
 
     static List<Finding> of(Roster roster) {
         var findings = new ArrayList<Finding>();
-        var alarmed = roster.alarmed(Roster.NOSPACE);
+        var alarmed = roster.alarmed(AlarmRequest.NOSPACE);
         if (!alarmed.isEmpty()) {
             findings.add(new Finding(
                     CRITICAL,
