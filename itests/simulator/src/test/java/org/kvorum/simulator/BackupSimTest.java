@@ -249,6 +249,18 @@ final class BackupSimTest {
     }
 
     @Test
+    void membersThatAllLackATimelineBeginOnlyOne() throws IOException {
+        var leader = cluster.machineOf(cluster.leader());
+        cluster.target().objects().clear();
+        cluster.target().goAway(leader.name(), Duration.ofSeconds(100));
+        cluster.target().goAway("", Duration.ofSeconds(20));
+        long revision = put("k");
+        pass(130);
+        assertThat(timelines()).hasSize(1);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
     void memberBeginsAgainInATargetThatWasEmptied() throws IOException {
         long revision = putAndWait("a");
         cluster.target().objects().clear();

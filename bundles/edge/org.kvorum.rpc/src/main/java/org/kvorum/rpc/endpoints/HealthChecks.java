@@ -118,7 +118,7 @@ final class HealthChecks {
 
     private static String alarmName(AlarmRequest alarm) {
         return switch (alarm.alarm()) {
-            case 1 -> "NOSPACE";
+            case AlarmRequest.NOSPACE -> "NOSPACE";
             case AlarmRequest.CORRUPT -> "CORRUPT";
             default -> "UNKNOWN";
         };

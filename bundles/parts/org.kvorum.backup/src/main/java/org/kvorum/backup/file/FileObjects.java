@@ -47,7 +47,11 @@ final class FileObjects implements ObjectStore {
 
     private volatile boolean closed;
 
-    FileObjects(Path root, Environment environment) {
+    /** The roots that have existed in this process, shared by all stores of the target. */
+    private final Set<Path> seen;
+
+    FileObjects(Path root, Environment environment, Set<Path> seen) {
+        this.seen = seen;
         this.root = root;
         this.disk = environment.disk();
         this.drafts = new Drafts(root, environment);
@@ -59,7 +63,9 @@ final class FileObjects implements ObjectStore {
         var file = path(name);
         var folder = Objects.requireNonNull(file.getParent());
         try {
+            requireRoot();
             provide(folder);
+            seen.add(root);
             write(file, content);
             disk.syncDirectory(folder);
         } catch (FileSystemException e) {
@@ -114,6 +120,7 @@ final class FileObjects implements ObjectStore {
     public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
         requireOpen();
         try {
+            requireRoot();
             return listings.page(folder.isEmpty() ? root : path(folder), after, countMax);
         } catch (FileSystemException e) {
             throw new IOException("cannot list " + FileFailure.text(e), e);
@@ -145,6 +152,15 @@ final class FileObjects implements ObjectStore {
             throw new IOException(name + " is not the name of an object in " + root);
         }
         return root.resolve(name);
+    }
+
+    /** A root that disappears is a lost mount. A new one in its place would be on the member's own disk. */
+    private void requireRoot() throws IOException {
+        if (disk.exists(root)) {
+            seen.add(root);
+        } else if (seen.contains(root)) {
+            throw new IOException("the folder " + root + " has disappeared; mount it again, or create it");
+        }
     }
 
     private void requireOpen() throws IOException {

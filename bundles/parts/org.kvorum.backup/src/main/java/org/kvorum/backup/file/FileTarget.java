@@ -2,6 +2,8 @@
 package org.kvorum.backup.file;
 
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.kvorum.api.backup.target.BackupTarget;
 import org.kvorum.api.backup.target.ObjectStore;
 import org.kvorum.api.env.Environment;
@@ -12,6 +14,8 @@ import org.osgi.service.component.annotations.Component;
 @Component(property = BackupTarget.SCHEME + "=" + FileTarget.FILE)
 public final class FileTarget implements BackupTarget {
     static final String FILE = "file";
+
+    private final Set<Path> seen = ConcurrentHashMap.newKeySet();
 
     /** Called by the framework and by the service loader. */
     public FileTarget() {}
@@ -27,6 +31,6 @@ public final class FileTarget implements BackupTarget {
             throw new IllegalArgumentException(
                     "expected file:///FOLDER, with three slashes and without a query, such as file:///mnt/backup");
         }
-        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), environment);
+        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), environment, seen);
     }
 }

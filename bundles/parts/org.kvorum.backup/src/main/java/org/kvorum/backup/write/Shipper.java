@@ -4,6 +4,7 @@ package org.kvorum.backup.write;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
@@ -35,6 +36,9 @@ final class Shipper {
     private long retryNanos;
     private long pauseNanos;
     private long uploadNanos;
+
+    /** Since when this member could begin the timeline that is missing. */
+    private OptionalLong readyNanos = OptionalLong.empty();
 
     /** The head at the look before the last one. Later entries are kept, to compare them with other writers'. */
     private long comparedIndex;
@@ -129,6 +133,9 @@ final class Shipper {
             writing = writes;
             LOG.atInfo().log(writes ? "this member writes the backup" : "another member writes the backup");
         }
+        if (!writes || timeline.canContinue()) {
+            readyNanos = OptionalLong.empty();
+        }
         if (!writes) {
             context.problems().standBy();
         }
@@ -141,8 +148,7 @@ final class Shipper {
             return false;
         }
         if (!timeline.canContinue()) {
-            // A new timeline is of no use without an image.
-            if (last || !context.member().joined().isDone() || !context.source().isTrusted()) {
+            if (last || !mayBegin()) {
                 return false;
             }
             if (!looked) {
@@ -168,6 +174,19 @@ final class Shipper {
         wrote = true;
         uploadNanos = Math.max(context.nanos() - start, uploadNanos - uploadNanos / 4);
         return true;
+    }
+
+    /** Returns whether this member can write the first image of a timeline, and has let the others go first. */
+    private boolean mayBegin() {
+        var member = context.member();
+        if (!member.joined().isDone() || !context.source().isTrusted()) {
+            return false;
+        }
+        if (readyNanos.isEmpty()) {
+            readyNanos = OptionalLong.of(context.nanos());
+        }
+        long place = WriterPolicy.place(member.memberId(), member.leader(), member.cluster().members());
+        return place * context.options().lookNanos() <= context.nanos() - readyNanos.getAsLong();
     }
 
     /** Begins early enough for the upload to end within the interval, but writes at most four chunks in it. */

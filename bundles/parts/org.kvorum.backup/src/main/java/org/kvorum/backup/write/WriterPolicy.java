@@ -2,7 +2,9 @@
 package org.kvorum.backup.write;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
+import org.kvorum.api.member.MemberInfo;
 
 /**
  * Decides whether a member writes the backup. The leader always does. Another member takes over when the target shows
@@ -16,6 +18,19 @@ import java.util.Set;
  */
 record WriterPolicy(long self, long leader, Set<Long> others, long lagNanos) {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /**
+     * Returns how many looks a writer waits before it begins a timeline, so that the voters of a new cluster do not
+     * begin one each. A learner comes later than they, and would have seen theirs.
+     */
+    static int place(long self, long leader, List<MemberInfo> members) {
+        return members.stream()
+                        .filter(member -> !member.learner() && member.id() != leader)
+                        .map(MemberInfo::id)
+                        .toList()
+                        .indexOf(self)
+                + 1;
+    }
 
     boolean writes(boolean wrote, BackupOptions options) {
         if (self == leader) {

@@ -72,6 +72,19 @@ final class FileTargetTest extends BackupTargetContract {
     }
 
     @Test
+    void folderThatDisappearsIsAwayAndNotMadeAgain() throws IOException {
+        var target = target();
+        var environment = new Simulation(1).newEnvironment("m");
+        target.open(SIMULATED, environment).put("f/o", out -> out.write(1));
+        environment.disk().rename(Path.of("/mnt/backup"), Path.of("/mnt/other"));
+        var store = target.open(SIMULATED, environment);
+        assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageContaining("has disappeared");
+        assertThatThrownBy(() -> store.put("f/p", out -> {})).hasMessageContaining("has disappeared");
+        environment.disk().rename(Path.of("/mnt/other"), Path.of("/mnt/backup"));
+        assertThat(store.list("f", "", 9)).hasSize(1);
+    }
+
+    @Test
     void neverOverwrites() throws IOException {
         try (var store = open(url("a"))) {
             store.put("o", out -> out.write(1));
