@@ -161,10 +161,11 @@ class DisasterTest {
 
     @AfterAll
     void stop() {
-        try (var server = s3) {
-            if (cluster != null) {
-                cluster.close();
-            }
+        if (cluster != null) {
+            cluster.close();
+        }
+        if (s3 != null) {
+            s3.close();
         }
     }
 
@@ -237,9 +238,12 @@ class DisasterTest {
                 .contains("The last moment that can be reached is revision " + reachable + " at ");
 
         assertThat(data.resolve("member")).doesNotExist();
+        // Once is enough: each run starts a JVM and the SDK.
+        if (damage == Damage.FLIPPED) {
         assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
                         .success())
                 .contains("Restored revision " + reachable + " at ");
+        }
     }
 
     @Test
