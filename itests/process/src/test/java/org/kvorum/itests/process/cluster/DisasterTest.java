@@ -240,9 +240,9 @@ class DisasterTest {
         assertThat(data.resolve("member")).doesNotExist();
         // Once is enough: each run starts a JVM and the SDK.
         if (damage == Damage.FLIPPED) {
-        assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
-                        .success())
-                .contains("Restored revision " + reachable + " at ");
+            assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
+                            .success())
+                    .contains("Restored revision " + reachable + " at ");
         }
     }
 
