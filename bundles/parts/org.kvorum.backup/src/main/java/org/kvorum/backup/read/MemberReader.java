@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupException;
@@ -31,11 +32,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the backup inside its member, for proofs and for keys of the past. It has one loop and one scratch folder, so
- * there is never more than one copy of the database. Thread-safe.
+ * there is never more than one copy of the database. While somebody reads that copy in pages, a request that would
+ * replace it waits, because otherwise each page would need a restore. Thread-safe.
  */
 public final class MemberReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReader.class);
     private static final Duration KEPT = Duration.ofMinutes(3);
+    private static final Duration NEXT_PAGE_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /** Five minutes. Then a request replaces the copy, so that no reader keeps it forever. */
+    private static final int RETRIES_MAX = 1200;
+
     private static final int WAITING_MAX = 16;
     private static final long PAGE_BYTES_MAX = 2 << 20;
 
@@ -49,6 +57,9 @@ public final class MemberReader implements AutoCloseable {
     private @Nullable Past past;
 
     private @Nullable Cancellable expiry;
+
+    /** Ends the wait for the request of a next page; {@code null} if none is expected. */
+    private @Nullable Cancellable paging;
 
     private record Past(Moment moment, Scratch scratch, Replay replay) {
         boolean is(Moment wanted) {
@@ -67,7 +78,7 @@ public final class MemberReader implements AutoCloseable {
 
     /** Proves the newest part of a timeline. Fails with {@link DamagedObjectException} if an object is the reason. */
     public CompletableFuture<Proof> verify(TimelineName timeline) {
-        return run(() -> {
+        return run(kept -> false, () -> {
             forget();
             var means = repository.means();
             var images = means.catalog().images(timeline);
@@ -82,7 +93,7 @@ public final class MemberReader implements AutoCloseable {
 
     /** Reads keys at a moment of a timeline or of its ancestors; see {@link Backup#range}. */
     public CompletableFuture<RangeResult.Rows> range(TimelineName timeline, Moment moment, RangeRequest request) {
-        return run(() -> {
+        return run(kept -> kept.is(moment), () -> {
             var state = restore(timeline, moment).replay.state();
             if (expiry != null) {
                 expiry.cancel();
@@ -100,9 +111,17 @@ public final class MemberReader implements AutoCloseable {
             if (rows.kvs() instanceof StoredPairs stored) {
                 stored.release();
             }
-            return new RangeResult.Rows(
-                    rows.revision(), page, rows.more() || page.size() < rows.kvs().size(), rows.count());
+            boolean more = rows.more() || page.size() < rows.kvs().size();
+            expectNextPage(more);
+            return new RangeResult.Rows(rows.revision(), page, more, rows.count());
         });
+    }
+
+    private void expectNextPage(boolean expected) {
+        if (paging != null) {
+            paging.cancel();
+        }
+        paging = expected ? loop.schedule(NEXT_PAGE_WITHIN, () -> expectNextPage(false)) : null;
     }
 
     private Past restore(TimelineName timeline, Moment moment) throws IOException {
@@ -140,7 +159,7 @@ public final class MemberReader implements AutoCloseable {
         }
     }
 
-    private <T> CompletableFuture<T> run(Callable<T> job) {
+    private <T> CompletableFuture<T> run(Predicate<Past> usesCopy, Callable<T> job) {
         var result = new CompletableFuture<T>();
         waiting.add(result);
         var unused = result.whenComplete((value, failure) -> waiting.remove(result));
@@ -148,19 +167,26 @@ public final class MemberReader implements AutoCloseable {
             result.completeExceptionally(new BackupException(
                     closed ? "the member stops" : "too many requests wait for the backup; try again later"));
         }
-        loop.execute(() -> {
-            if (!result.isDone()) {
-                try {
-                    result.complete(job.call());
-                } catch (BackupException | DamagedObjectException e) {
-                    result.completeExceptionally(e);
-                } catch (Exception | LinkageError e) {
-                    repository.means().catalog().reset();
-                    result.completeExceptionally(new BackupException("cannot read the backup: " + Failures.text(e), e));
-                }
-            }
-        });
+        loop.execute(() -> attempt(usesCopy, job, result, RETRIES_MAX));
         return result;
+    }
+
+    private <T> void attempt(Predicate<Past> usesCopy, Callable<T> job, CompletableFuture<T> result, int retries) {
+        if (result.isDone()) {
+            return;
+        }
+        if (0 < retries && paging != null && past != null && !usesCopy.test(past)) {
+            loop.schedule(RETRY, () -> attempt(usesCopy, job, result, retries - 1));
+            return;
+        }
+        try {
+            result.complete(job.call());
+        } catch (BackupException | DamagedObjectException e) {
+            result.completeExceptionally(e);
+        } catch (Exception | LinkageError e) {
+            repository.means().catalog().reset();
+            result.completeExceptionally(new BackupException("cannot read the backup: " + Failures.text(e), e));
+        }
     }
 
     @Override

@@ -17,8 +17,9 @@ import org.kvorum.backup.format.TimelineName;
  * one that was asked for. Pure.
  *
  * @param timelines those to choose from, oldest first; at least one
+ * @param offersTimeline whether the command that gets the advice has {@code --timeline}
  */
-record Planner(List<Contents> timelines) {
+record Planner(List<Contents> timelines, boolean offersTimeline) {
     /** Returns the index from which the chunks of a timeline matter for a moment. */
     static long firstIndex(List<StoredImage> images, Moment moment) {
         var usable = images.stream().filter(StoredImage::isUsable).map(StoredImage::at).toList();
@@ -147,7 +148,7 @@ record Planner(List<Contents> timelines) {
 
     private String advice(Contents timeline, Position position) {
         var flags = position.revision() == 0 ? "--to " + position.time() : "--to-revision " + position.revision();
-        var named = timelines.size() == 1 ? "" : " --timeline " + timeline.name().id();
+        var named = offersTimeline && 1 < timelines.size() ? " --timeline " + timeline.name().id() : "";
         return position.text() + " (" + flags + named + ")";
     }
 
@@ -160,8 +161,9 @@ record Planner(List<Contents> timelines) {
 
     /** Returns the planner for the time after an object was found damaged. */
     Planner without(String object) {
-        return new Planner(timelines.stream()
+        var rest = timelines.stream()
                 .map(each -> object.startsWith(each.name().id()) ? each.without(object) : each)
-                .toList());
+                .toList();
+        return new Planner(rest, offersTimeline);
     }
 }

@@ -49,7 +49,7 @@ public record Repository(Means means) implements BackupRepository {
         for (var name : names) {
             all.add(means.catalog.contents(name));
         }
-        return new Planner(all);
+        return new Planner(all, !means.besideMember);
     }
 
     /** Lists only the chunks since the image for a moment. That is enough unless something is wrong. */
@@ -59,7 +59,7 @@ public record Repository(Means means) implements BackupRepository {
             var images = means.catalog.images(name);
             all.add(means.catalog.contents(name, images, Planner.firstIndex(images, moment)));
         }
-        return new Planner(all);
+        return new Planner(all, !means.besideMember);
     }
 
     private Route route(List<TimelineName> names, Moment moment) throws IOException {

@@ -25,7 +25,7 @@ record Verification(Repository.Means means, Contents contents, Scratch scratch, 
      * @throws DamagedObjectException if an object is the reason for a failed proof
      */
     Proof run() throws IOException {
-        var route = new Planner(List.of(contents)).route(new Moment.Latest());
+        var route = new Planner(List.of(contents), false).route(new Moment.Latest());
         var image = route.image();
         long index = image.at().index();
         Proof proof;
