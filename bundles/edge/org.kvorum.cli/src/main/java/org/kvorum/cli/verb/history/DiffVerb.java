@@ -47,7 +47,7 @@ public final class DiffVerb {
         long second = revisions.size() == 2 ? revisions.get(1) : past.currentRevision();
         if (past.isCompacted(Math.max(first, second))) {
             // Otherwise the member would restore the two moments in turn, for each page.
-            try (var saved = SavedPairs.of(past.at(first, Source.EITHER))) {
+            try (var saved = SavedPairs.of(past.at(first, Source.EITHER).iterator())) {
                 show(call, saved.read(), past.at(second, Source.EITHER).iterator());
             } catch (IOException | UncheckedIOException e) {
                 throw new CommandFailure(CommandFailure.IO, "cannot use a temporary file: " + e.getMessage());

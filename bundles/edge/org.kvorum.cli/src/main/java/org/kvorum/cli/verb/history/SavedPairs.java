@@ -25,16 +25,16 @@ final class SavedPairs implements Closeable {
     }
 
     /** Saves the pairs. The caller closes the result. */
-    static SavedPairs of(Iterable<KeyValue> pairs) throws IOException {
+    static SavedPairs of(Iterator<KeyValue> pairs) throws IOException {
         var file = FileChannel.open(
-                Files.createTempFile("kvorum-diff", ""),
+                Files.createTempFile("kvorum-pairs", ""),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);
         try {
             var out = new BufferedOutputStream(Channels.newOutputStream(file));
-            for (var pair : pairs) {
-                pair.writeDelimitedTo(out);
+            while (pairs.hasNext()) {
+                pairs.next().writeDelimitedTo(out);
             }
             out.flush();
             return new SavedPairs(file);

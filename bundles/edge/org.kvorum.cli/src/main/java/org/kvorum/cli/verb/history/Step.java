@@ -23,7 +23,9 @@ record Step(Action action, Difference difference, long lease) {
         /** Deletes a key that was created later. */
         DELETE("delete"),
         /** Leaves a key as it is, because its lease is gone. */
-        SKIP("skip");
+        SKIP("skip"),
+        /** Leaves a key as it is, because it was written after {@code --unchanged-since}. */
+        CONFLICT("conflict");
 
         private final String words;
 
@@ -35,6 +37,11 @@ record Step(Action action, Difference difference, long lease) {
         String words() {
             return words;
         }
+    }
+
+    /** Returns whether the step puts or deletes its key. */
+    boolean writes() {
+        return action != Action.SKIP && action != Action.CONFLICT;
     }
 
     ByteString key() {

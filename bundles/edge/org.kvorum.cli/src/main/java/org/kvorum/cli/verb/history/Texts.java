@@ -2,8 +2,10 @@
 package org.kvorum.cli.verb.history;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +59,18 @@ final class Texts {
                 .orElse("by " + span.to());
     }
 
-    /** Returns a revision, with its time if that is known. */
-    static String revision(long revision, RevisionTimes times) {
+    /**
+     * Returns a revision, with its time if that is known.
+     *
+     * @param asked the time for which it was chosen; the backup may know that bound where the table has a later one
+     */
+    static String revision(long revision, RevisionTimes times, Optional<Instant> asked) {
         return "revision " + revision
                 + times.of(revision)
-                        .map(span -> " (written " + time(span) + ")")
+                        .map(span -> asked.filter(span.to()::isAfter)
+                                .map(bound -> "by " + bound)
+                                .orElseGet(() -> time(span)))
+                        .map(when -> " (written " + when + ")")
                         .orElse("");
     }
 

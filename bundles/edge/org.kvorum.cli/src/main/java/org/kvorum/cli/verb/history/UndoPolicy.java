@@ -10,11 +10,19 @@ import org.kvorum.cli.verb.history.Step.Action;
  *
  * @param onlyDeleted whether to leave alone all keys that exist now
  * @param withoutLease whether to write a key whose lease is gone, without one
+ * @param unchangedSince a key that was written after this revision is a conflict
  * @param leaseLives tells whether a lease still exists
  */
-record UndoPolicy(boolean onlyDeleted, boolean withoutLease, LongPredicate leaseLives) {
+record UndoPolicy(boolean onlyDeleted, boolean withoutLease, long unchangedSince, LongPredicate leaseLives) {
     /** Returns the step for a difference from the old state to the current one; empty if there is nothing to do. */
     Optional<Step> stepFor(Difference difference) {
+        return wanted(difference)
+                .map(step -> step.writes() && unchangedSince < step.shownRevision()
+                        ? new Step(Action.CONFLICT, difference, step.lease())
+                        : step);
+    }
+
+    private Optional<Step> wanted(Difference difference) {
         var old = difference.first();
         var current = difference.second();
         if (onlyDeleted && current != null) {

@@ -38,7 +38,10 @@ final class UndoReport {
             var facts =
                     Texts.facts(step.difference().second(), step.difference().first());
             var lease = step.action() == Action.SKIP ? ", which is gone" : ", which is gone: written without it";
-            line(step.action().words(), step, facts + (step.lostLease() ? lease : ""));
+            var note = step.action() == Action.CONFLICT
+                    ? "somebody has changed it after --unchanged-since"
+                    : facts + (step.lostLease() ? lease : "");
+            line(step.action().words(), step, note);
         }
     }
 
@@ -50,11 +53,12 @@ final class UndoReport {
     void endOfPlan() {
         planned.forEach((action, count) -> {
             if (LISTED_MAX < count && !listsAll) {
-                say("  and " + (count - LISTED_MAX) + " more to " + action.words() + "; --dry-run lists all");
+                var kind = action == Action.CONFLICT ? "conflicts" : "to " + action.words();
+                say("  and " + (count - LISTED_MAX) + " more " + kind + "; --dry-run lists all");
             }
         });
         say(
-                writes() == 0
+                writes() + count(Action.CONFLICT) == 0
                         ? "Nothing to undo."
                         : "To put back: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
                                 + ". To delete: " + count(Action.DELETE) + ".");
@@ -70,6 +74,11 @@ final class UndoReport {
     /** Returns the number of planned steps that write. */
     long writes() {
         return count(Action.PUT_BACK) + count(Action.CHANGE) + count(Action.DELETE);
+    }
+
+    /** Returns the number of keys that are left for a person to decide. */
+    long unwritten() {
+        return count(Action.CONFLICT) + count(Outcome.CONFLICT) + count(Outcome.TOO_LARGE) + count(Outcome.DENIED);
     }
 
     private long count(Action action) {
@@ -94,6 +103,7 @@ final class UndoReport {
             case LEASE_ENDED -> line("skipped", step, "its lease has ended meanwhile");
             case CONFLICT -> line("conflict", step, "somebody has changed it meanwhile");
             case TOO_LARGE -> line("refused", step, "too large for the member's --max-request-bytes");
+            case DENIED -> line("refused", step, "permission denied, for it or for another key of its lease");
         }
     }
 

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.verb.history;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.OptionalLong;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Call;
@@ -18,17 +21,19 @@ import org.kvorum.cli.flags.Span;
 import org.kvorum.cli.reply.Format;
 import org.kvorum.cli.text.Utf8;
 import org.kvorum.cli.verb.history.KeysAt.Source;
-import org.kvorum.cli.verb.history.Step.Action;
 import org.kvorum.cli.verb.history.UndoWriter.Outcome;
 import org.kvorum.text.Moments;
 
 /**
- * {@code undo}. It compares the old revision with the current one twice: first to show the steps, then to write them.
- * Both revisions are fixed, so it writes what it has shown, and needs no memory for the plan.
+ * {@code undo}. It compares the old revision with the current one once, and saves the plan while it shows it. So it
+ * writes what it has shown, whatever is compacted meanwhile, and needs no memory for the plan.
  */
 public final class UndoVerb {
     /** The exit code if some keys were not written. Like those of {@code doctor}, it is above the codes of errors. */
     private static final int INCOMPLETE = 10;
+
+    /** A time may come from a machine whose clock is so far ahead. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(5);
 
     private final Call call;
     private final Past past;
@@ -39,9 +44,12 @@ public final class UndoVerb {
     private UndoVerb(Call call, Span span) {
         var flags = call.values();
         this.call = call;
+        long since = flags.isGiven("unchanged-since")
+                ? Verbs.revision("--unchanged-since", flags.number("unchanged-since"))
+                : Long.MAX_VALUE;
         this.past = new Past(call, span);
         this.leases = new LivingLeases(call.client());
-        this.policy = new UndoPolicy(flags.is("only-deleted"), flags.is("without-lease"), leases::lives);
+        this.policy = new UndoPolicy(flags.is("only-deleted"), flags.is("without-lease"), since, leases::lives);
         this.report = new UndoReport(call, flags.is("dry-run"));
     }
 
@@ -66,6 +74,8 @@ public final class UndoVerb {
                 Flag.flag("all-keys", "every key, in the place of --prefix"),
                 Flag.text("to", "", "go back to this time").taking("TIME"),
                 Flag.number("to-revision", 0, "go back to this revision").taking("REVISION"),
+                Flag.number("unchanged-since", 0, "leave keys that were written after this revision")
+                        .taking("REVISION"),
                 Flag.flag("only-deleted", "only put back deleted keys; change and delete none"),
                 Flag.flag("without-lease", "write keys whose lease is gone; they never expire"),
                 Flag.flag("dry-run", "list all keys, and write nothing"),
@@ -92,9 +102,14 @@ public final class UndoVerb {
     }
 
     private static Instant time(Call call) {
+        var now = call.execution().host().now();
         try {
-            return Moments.parse(
-                    call.values().text("to"), call.execution().host().now(), ZoneId.systemDefault());
+            var time = Moments.parse(call.values().text("to"), now, ZoneId.systemDefault());
+            if (time.isAfter(now.plus(CLOCK_SKEW_MAX))) {
+                throw CommandFailure.badArguments(
+                        "--to: " + time + " is in the future; it is " + now + " now. Check the time zone");
+            }
+            return time;
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("--to: " + wrong.getMessage());
         }
@@ -105,20 +120,35 @@ public final class UndoVerb {
         var times = past.times();
         var old = time.map(new TimeSearch(past, times, report::say)::keysAt)
                 .orElseGet(() -> past.at(revision, Source.EITHER));
+        // The first page may take minutes, in which a current revision would get old.
+        var oldPairs = old.iterator();
         var current = past.at(past.currentRevision(), Source.HISTORY);
-        report.say("From revision " + current.revision() + " back to " + Texts.revision(old.revision(), times) + ":");
-        steps(old, current).forEach(report::planned);
-        report.endOfPlan();
-        if (0 < report.writes() && !call.values().is("dry-run")) {
-            confirm();
-            write(old, current);
-        }
-    }
-
-    private Stream<Step> steps(KeysAt old, KeysAt current) {
-        return Differences.between(old.iterator(), current.iterator())
+        var target = Texts.revision(old.revision(), times, time);
+        report.say("From revision " + current.revision() + " back to " + target + ":");
+        var steps = Differences.between(oldPairs, current.iterator())
                 .map(policy::stepFor)
                 .flatMap(Optional::stream);
+        if (call.values().is("dry-run")) {
+            steps.forEach(report::planned);
+            report.endOfPlan();
+            return;
+        }
+        // A time may mean another revision later, or at another member.
+        var again = "run the command again with --to-revision " + old.revision();
+        try (var plan = SavedPlan.of(steps.peek(report::planned).filter(Step::writes).map(Step::difference))) {
+            report.endOfPlan();
+            if (0 < report.writes()) {
+                confirm();
+                write(plan, again + " --unchanged-since " + Math.min(policy.unchangedSince(), current.revision()));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new CommandFailure(CommandFailure.IO, "cannot use a temporary file: " + e.getMessage());
+        }
+        if (0 < report.unwritten()) {
+            var anew = call.values().isGiven("unchanged-since") ? again + " and no --unchanged-since" : again;
+            throw new CommandFailure(
+                    INCOMPLETE, "not written: " + Texts.keys(report.unwritten()) + "; to decide anew, " + anew);
+        }
     }
 
     private void confirm() {
@@ -134,33 +164,31 @@ public final class UndoVerb {
         }
     }
 
-    private void write(KeysAt old, KeysAt current) {
-        // A time may mean another revision later, or at another member.
-        var again = "run the command again with --to-revision " + old.revision();
+    private void write(SavedPlan plan, String again) throws IOException {
         report.say("Writing. To continue after an interruption, " + again + ".");
         call.client().cancelOnStop();
+        OptionalLong before;
         try (var bar = report.beginWriting()) {
             var writer =
                     new UndoWriter(call.client(), policy, leases, (step, outcome) -> report.ended(step, outcome, bar));
-            steps(old, current).filter(step -> step.action() != Action.SKIP).forEach(writer::add);
+            plan.forEach(writer::add);
             writer.flush();
+            before = writer.revisionBefore();
         } catch (KvorumException refusal) {
             throw stopped(GoStatus.told(refusal), again);
         } catch (CommandFailure failure) {
             throw stopped(failure.text(), again);
         }
-        long left = report.count(Outcome.CONFLICT) + report.count(Outcome.TOO_LARGE);
-        report.say("Undone: " + Texts.keys(report.count(Outcome.DONE)) + ". To take this back, undo with --to-revision "
-                + current.revision() + ".");
-        if (0 < left) {
-            throw new CommandFailure(INCOMPLETE, "not written: " + Texts.keys(left) + "; to decide anew, " + again);
-        }
+        report.say("Undone: " + Texts.keys(report.count(Outcome.DONE)) + ".");
+        before.ifPresent(revision -> report.say("To take this back, undo with --to-revision " + revision
+                + "; later changes of others go back too."));
     }
 
+    /** The transaction that was on its way may have been written too. */
     private CommandFailure stopped(String reason, String again) {
         return new CommandFailure(
                 call.stopped() ? Verb.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR,
-                "stopped after " + report.count(Outcome.DONE) + " of " + Texts.keys(report.writes()) + " (" + reason
-                        + "); to continue, " + again);
+                "stopped after at least " + report.count(Outcome.DONE) + " of " + Texts.keys(report.writes()) + " ("
+                        + reason + "); to continue, " + again);
     }
 }

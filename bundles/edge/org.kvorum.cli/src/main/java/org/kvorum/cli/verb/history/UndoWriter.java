@@ -3,7 +3,9 @@ package org.kvorum.cli.verb.history;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
@@ -39,7 +41,9 @@ final class UndoWriter {
         /** Somebody has changed it since it was shown. */
         CONFLICT,
         /** The server refuses a request of its size. */
-        TOO_LARGE
+        TOO_LARGE,
+        /** The user may not write it with its lease. */
+        DENIED
     }
 
     private final Client client;
@@ -50,6 +54,7 @@ final class UndoWriter {
     private long waitingBytes;
     private int opsMax = OPS_MAX;
     private long bytesMax;
+    private OptionalLong revisionBefore = OptionalLong.empty();
 
     /**
      * Creates a writer.
@@ -65,8 +70,25 @@ final class UndoWriter {
         this.bytesMax = Math.min(BYTES_MAX, client.requestBytesMax());
     }
 
-    /** Adds a step that writes. Sends the earlier ones if it does not fit into their transaction. */
-    void add(Step step) {
+    /** Returns the revision just before the first write; empty if nothing was written. */
+    OptionalLong revisionBefore() {
+        return revisionBefore;
+    }
+
+    /** Adds a difference that was planned as a write. Sends the earlier ones if their transaction is full. */
+    void add(Difference difference) {
+        decide(difference, this::enqueue);
+    }
+
+    /** Passes the step on, unless its lease is known to have ended since it was planned. */
+    private void decide(Difference difference, Consumer<Step> next) {
+        policy.stepFor(difference)
+                .filter(Step::writes)
+                .ifPresentOrElse(
+                        next, () -> outcomes.accept(new Step(Action.SKIP, difference, 0), Outcome.LEASE_ENDED));
+    }
+
+    private void enqueue(Step step) {
         if (opsMax <= waiting.size() || bytesMax < waitingBytes + bytesOf(step)) {
             flush();
         }
@@ -101,6 +123,9 @@ final class UndoWriter {
             return;
         }
         if (response.getSucceeded()) {
+            if (revisionBefore.isEmpty()) {
+                revisionBefore = OptionalLong.of(response.getHeader().getRevision() - 1);
+            }
             steps.forEach(step -> outcomes.accept(step, Outcome.DONE));
         } else {
             write(withoutConflicts(steps, response));
@@ -138,12 +163,19 @@ final class UndoWriter {
     private void refused(List<Step> steps, KvorumException refusal) {
         boolean tooLarge = refusal.code() == ErrorCode.REQUEST_TOO_LARGE
                 || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
+        // Without a lease, the reason is the prefix, and the other keys would fail too.
+        boolean leaseDenied = refusal.code() == ErrorCode.PERMISSION_DENIED
+                && steps.stream().anyMatch(step -> step.lease() != 0);
         if (refusal.code() == ErrorCode.LEASE_NOT_FOUND) {
             var again = withLivingLeases(steps);
             if (again.equals(steps)) {
                 throw refusal;
             }
             write(again);
+        } else if (leaseDenied && steps.size() == 1) {
+            outcomes.accept(steps.get(0), Outcome.DENIED);
+        } else if (leaseDenied) {
+            writeHalves(steps);
         } else if (tooLarge && steps.size() == 1) {
             outcomes.accept(steps.get(0), Outcome.TOO_LARGE);
         } else if (tooLarge) {
@@ -167,11 +199,7 @@ final class UndoWriter {
     private List<Step> withLivingLeases(List<Step> steps) {
         steps.forEach(step -> leases.doubt(step.lease()));
         var again = new ArrayList<Step>();
-        for (var step : steps) {
-            policy.stepFor(step.difference())
-                    .filter(decided -> decided.action() != Action.SKIP)
-                    .ifPresentOrElse(again::add, () -> outcomes.accept(step, Outcome.LEASE_ENDED));
-        }
+        steps.forEach(step -> decide(step.difference(), again::add));
         return again;
     }
 }

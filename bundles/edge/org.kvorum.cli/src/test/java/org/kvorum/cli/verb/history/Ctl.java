@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -66,7 +67,12 @@ final class Ctl {
                         new Execution(
                                 flags -> new PlainConnections(List.of(endpoint), endpoint, user, Optional.empty()),
                                 new Streams(input, output, output),
-                                new BareHost(),
+                                new BareHost() {
+                                    @Override
+                                    public Instant now() {
+                                        return Instant.now();
+                                    }
+                                },
                                 stop));
     }
 

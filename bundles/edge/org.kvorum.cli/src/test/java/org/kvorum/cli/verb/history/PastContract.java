@@ -48,7 +48,7 @@ abstract class PastContract {
         assertThat(ctl.revision()).isEqualTo(then + 5);
 
         assertThat(ctl.answering(() -> "yes\n").ok(undo))
-                .contains("Undone: 3 keys. To take this back, undo with --to-revision " + (then + 5));
+                .contains("Undone: 3 keys.\nTo take this back, undo with --to-revision " + (then + 5));
         assertThat(ctl.state("a")).isEqualTo("a/changed 1 a/deleted 1 a/same 1 a0 outside");
         assertThat(ctl.ok(undo)).contains("Nothing to undo.");
 
@@ -68,8 +68,39 @@ abstract class PastContract {
         });
 
         assertThat(ctl.fails(10, "undo --prefix b/ --to-revision " + then))
-                .contains("conflict  b/1", "conflict  b/3", "conflict  b/4", "Undone: 2 keys", "not written: 3 keys");
+                .contains("conflict  b/1", "conflict  b/3", "conflict  b/4", "Undone: 2 keys", "not written: 3 keys")
+                .contains("undo with --to-revision " + (ctl.revision() - 1) + "; later changes of others go back too");
         assertThat(ctl.state("b/")).isEqualTo("b/1 theirs b/2 old b/3 theirs b/4 theirs b/6 theirs");
+    }
+
+    @Test
+    void aCompactionAtThePromptLosesNothing() {
+        var ctl = ctl();
+        ctl.ok("put i/changed old", "put i/deleted old");
+        long then = ctl.revision();
+        ctl.ok("put i/changed new", "del i/deleted", "put i/created new");
+        ctl.answering(() -> {
+            ctl().ok("put other x", "compaction " + (then + 4));
+            return "yes";
+        });
+
+        ctl.ok("undo --prefix i/ --to-revision " + then);
+        assertThat(ctl.state("i/")).isEqualTo("i/changed old i/deleted old");
+    }
+
+    @Test
+    void aContinuedUndoLeavesWhatWasWrittenAfterTheFirstListing() {
+        var ctl = ctl();
+        ctl.ok("put j/1 old", "put j/2 old", "put j/3 old");
+        long then = ctl.revision();
+        ctl.ok("del --prefix j/", "put j/3 damaged");
+        var flags = "--to-revision " + then + " --unchanged-since " + ctl.revision();
+        ctl.ok("put j/1 old", "put j/2 theirs", "put j/4 theirs");
+
+        assertThat(ctl.fails(10, "undo --prefix j/ --yes " + flags))
+                .contains("conflict  j/2", "conflict  j/4", flags + ".", "Undone: 1 key.", "not written: 2 keys");
+        assertThat(ctl.state("j/")).isEqualTo("j/1 old j/2 theirs j/3 old j/4 theirs");
+        assertThat(ctl.fails(10, "undo --prefix j/ " + flags)).doesNotContain("Nothing to undo");
     }
 
     @Test
@@ -114,9 +145,11 @@ abstract class PastContract {
             return "yes";
         });
 
+        var flags = "--to-revision " + then + " --unchanged-since " + (then + 1);
         assertThat(ctl.fails(Verb.INTERRUPTED_BY_SIGNAL, "undo --prefix d/ --to-revision " + then))
-                .contains("and 52 more to put back", "to continue, run the command again with --to-revision " + then);
-        ctl.ok("undo --prefix d/ --yes --to-revision " + then);
+                .contains("and 52 more to put back", "after an interruption, run the command again with " + flags)
+                .contains("stopped after at least ", "to continue, run the command again with " + flags);
+        ctl.ok("undo --prefix d/ --yes " + flags);
         assertThat(ctl.state("d/")).isEqualTo(state);
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Moment;
+import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
@@ -123,6 +125,7 @@ final class PastOfMemberTest extends PastContract {
             assertThat(ctl.ok("diff 2 3 --brief")).endsWith("\nchanged k/0 (1 B -> 7 B)\n");
             assertThat(ctl.ok("undo --prefix k/ --dry-run --to " + time))
                     .contains("Revision 2 is compacted.", "To put back: 100.");
+            anotherMomentWaitsForTheLastPage(first);
         }
         Files.delete(directory.resolve("data/member/kvorum/times"));
         try (var second = KvorumServer.start(config)) {
@@ -131,9 +134,24 @@ final class PastOfMemberTest extends PastContract {
 
             assertThat(ctl.fails(1, "undo --prefix k/ --to 2001-01-01T00:00:00Z"))
                     .contains("cannot read the backup");
-            assertThat(ctl.ok("undo --prefix k/ --yes --to " + time)).contains("back to revision 2");
+            assertThat(ctl.ok("undo --prefix k/ --yes --to " + time))
+                    .contains("back to revision 2 (written by " + time + ")");
             assertThat(ctl.state("k/")).isEqualTo(state);
         }
+    }
+
+    private static void anotherMomentWaitsForTheLastPage(KvorumServer server) throws Exception {
+        assertThat(page(server, 2, 1).get().more()).isTrue();
+        var other = page(server, 3, 0);
+        assertThat(page(server, 2, 1).get().more()).isTrue();
+        assertThat(other).isNotDone();
+        assertThat(page(server, 2, 0).get().more()).isFalse();
+        assertThat(other.get().revision()).isEqualTo(3);
+    }
+
+    private static CompletableFuture<RangeResult.Rows> page(KvorumServer server, long revision, long limit) {
+        var range = new BackupRange(KeyRange.prefix(Bytes.utf8("k/")), limit, new Moment.Revision(revision));
+        return server.member().keys().rangeBackup(range, Caller.process());
     }
 
     /** Waits until the backup has the current revision. */
@@ -185,6 +203,14 @@ final class PastOfMemberTest extends PastContract {
             assertThatThrownBy(() ->
                             own.member().keys().revisionTimes(Caller.unknown()).get())
                     .hasMessageContaining("user name is empty");
+
+            var lease = " v --lease " + root.grant();
+            root.ok("put mine/b" + lease, "put secret/b" + lease, "put mine/c v");
+            long then = root.revision();
+            root.ok("del --prefix mine/");
+            assertThat(eve.fails(10, "undo --prefix mine/ --yes --to-revision " + then))
+                    .contains("refused   mine/b (permission denied", "not written: 1 key");
+            assertThat(eve.state("mine/")).isEqualTo("mine/a v mine/c v");
         }
     }
 
@@ -196,6 +222,8 @@ final class PastOfMemberTest extends PastContract {
         "undo --prefix a, either --to or --to-revision",
         "undo --prefix a --to 1m --to-revision 1, either --to or --to-revision",
         "undo --prefix a --to=, neither a time",
+        "undo --prefix a --to 2999-01-01T00:00:00Z, is in the future",
+        "undo --prefix a --to-revision 1 --unchanged-since 0, 1 or more",
         "undo --prefix a --to-revision 0, 1 or more",
         "undo --prefix a --to-revision 1 -w json, takes no -w",
         "diff 0, 1 or more",
