@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 
@@ -183,6 +183,15 @@ final class SimTarget {
             return objects.subMap(folder + "/" + after, false, folder + "0", false).entrySet().stream()
                     .limit(countMax)
                     .map(object -> new StoredObject(object.getKey().substring(start), object.getValue().length))
+                    .toList();
+        }
+
+        @Override
+        public List<String> folders() throws IOException {
+            reach("kvorum-backup-read");
+            return objects.keySet().stream()
+                    .map(name -> name.substring(0, name.indexOf('/')))
+                    .distinct()
                     .toList();
         }
 

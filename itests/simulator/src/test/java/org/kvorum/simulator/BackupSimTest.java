@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -126,9 +128,9 @@ final class BackupSimTest {
         var before = Set.copyOf(cluster.target().objects().keySet());
         cluster.kill(cluster.machineOf(cluster.leader()));
         pass(100);
-        assertThat(cluster.target().objects().keySet()).as("one image for the changes").hasSize(before.size() + 1);
+        assertThat(cluster.target().objects().keySet()).as("one image for the changes, and its size").hasSize(before.size() + 2);
         pass(100);
-        assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 1);
+        assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 2);
     }
 
     @Test
@@ -229,7 +231,8 @@ final class BackupSimTest {
                 .hasMessageContaining(kind)
                 .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
         assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
-        assertThat(revisionOf(new Moment.Revision(good))).isEqualTo(good);
+        var advice = catchThrowable(() -> restore(LATEST)).getMessage().replaceAll(".*\\(--to (.*)\\)", "$1");
+        assertThat(revisionOf(new Moment.Time(Instant.parse(advice)))).isEqualTo(good);
     }
 
     private BackupRepository.Proof verify() throws IOException {
@@ -258,6 +261,41 @@ final class BackupSimTest {
         pass(130);
         assertThat(timelines()).hasSize(1);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void memberNoticesACutImageAndWritesAnother() throws IOException {
+        long revision = putAndWait("a");
+        cluster.target().objects().computeIfPresent(fromEnd("/images/", 0), (name, all) -> Arrays.copyOf(all, 100));
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("is damaged or cut");
+        pass(130);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void lostPartsOfTheNewestTimelineNeverLeadToAnOlderOne() throws IOException {
+        putAndWait("a");
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        var forced = cluster.forced(cluster.machines().get(0));
+        forced.environment().setWallClockOffset(Duration.ofHours(-1));
+        assertThat(forced.start()).isEmpty();
+        pass(10);
+        forced.hasNewMember();
+        var member = forced.member().orElseThrow();
+        assertThat(cluster.succeeds(ScriptedCluster.put(member, "b", 1))).isTrue();
+        pass(2);
+        long revision = member.keys().store().revision();
+        assertThat(revisionOf(LATEST)).as("with a clock that is behind").isEqualTo(revision);
+
+        var newest = timelines().get(1).id();
+        var objects = cluster.target().objects();
+        var all = Map.copyOf(objects);
+        objects.keySet().removeIf(name -> name.startsWith("timelines/"));
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        objects.putAll(all);
+        objects.keySet().removeIf(name -> name.startsWith(newest));
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("no usable image");
     }
 
     @Test
@@ -296,6 +334,7 @@ final class BackupSimTest {
         var objects = cluster.target().objects();
         objects.put(image.replace("_" + Integer.toUnsignedString(hash) + "_", "_7_"), objects.remove(image));
         assertThatThrownBy(this::verify).hasMessageContaining("but the member had 7");
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("but the member had 7");
     }
 
     @Test

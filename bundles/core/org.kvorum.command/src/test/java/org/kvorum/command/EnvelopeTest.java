@@ -25,7 +25,8 @@ class EnvelopeTest {
         var plain = new Envelope(7, "alice", 3, command).encode();
         var traced = new Envelope(7, "alice", 3, command).encode(1_798_000_000_000L, trace);
         assertThat(Envelope.proposedMillis(traced)).isEqualTo(1_798_000_000_000L);
-        assertThat(Envelope.proposedMillis(new Envelope(7, "", 0, command).encode())).isZero();
+        assertThat(Envelope.proposedMillis(new Envelope(7, "", 0, command).encode()))
+                .isZero();
         assertThat(Envelope.trace(plain)).isEqualTo(Bytes.EMPTY);
         assertThat(Envelope.trace(traced)).isEqualTo(trace);
         assertThat(Envelope.decode(traced)).isEqualTo(Envelope.decode(plain));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.kvorum.text.Url;
 
@@ -23,6 +24,13 @@ final class BackupUrl {
                 !SECRET.matcher(url).matches(),
                 "--backup-to must not contain credentials, because it is logged; for S3, set AWS_ACCESS_KEY_ID and"
                         + " AWS_SECRET_ACCESS_KEY");
+    }
+
+    /** Refuses a private key in place of a public one; the message does not repeat it. */
+    static void refusePrivateKeys(String recipients) {
+        Validation.require(
+                !recipients.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY"),
+                "--backup-recipients takes public keys (age1...), but has a private one; age-keygen -y prints its public key");
     }
 
     static void check(String url) {

@@ -46,6 +46,7 @@ final class Validation {
         validation.words();
         validation.gates();
         BackupUrl.check(settings.get(Setting.BACKUP_TO));
+        settings.get(Setting.BACKUP_RECIPIENTS).forEach(BackupUrl::refusePrivateKeys);
     }
 
     private void urls() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,6 +24,15 @@ final class BackupUrlTest {
     @ValueSource(strings = {"/mnt/backup", "file:/mnt", "s3://", "s3://b/%zz"})
     void refusesWhatIsNoUrl(String url) {
         assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Refusal.class);
+    }
+
+    @Test
+    void refusesAPrivateKeyWithoutLoggingIt() {
+        assertThat(reader.read(List.of("--backup-recipients", "age1a,AGE-SECRET-KEY-1HUNTER2"), Map.of()))
+                .isInstanceOf(Outcome.Refusal.class)
+                .asString()
+                .contains("takes public keys")
+                .doesNotContain("HUNTER2");
     }
 
     @ParameterizedTest

@@ -130,7 +130,8 @@ final class RecoveryPolicy {
                 && otherVoters().stream()
                         .anyMatch(other -> !isHealthy(other)
                                 && facts.peerAt(other.peerUrls())
-                                        .filter(peer -> peer.report() != null && peer.members().isEmpty())
+                                        .filter(peer -> peer.report() != null
+                                                && peer.members().isEmpty())
                                         .isEmpty());
     }
 

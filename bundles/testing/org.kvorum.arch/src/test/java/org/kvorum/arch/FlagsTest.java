@@ -20,7 +20,8 @@ final class FlagsTest {
     private static final Set<String> DECLARATIONS = Set.of("Setting.java", "FeatureGate.java");
 
     /** These programs have flags of their own, some with the same names. */
-    private static final Set<String> OTHER_PROGRAMS = Set.of("org.kvorum.cli", "org.kvorum.ctl", "org.kvorum.proxy", "org.kvorum.utl");
+    private static final Set<String> OTHER_PROGRAMS =
+            Set.of("org.kvorum.cli", "org.kvorum.ctl", "org.kvorum.proxy", "org.kvorum.utl");
 
     /** A string that is one name. The keys of log lines are etcd's, and do not count. */
     private static final Pattern NAME = Pattern.compile("(?<!addKeyValue\\()\"[\\w-]+\"");

@@ -33,7 +33,7 @@ class BundlesAsModulesTest {
             "org.kvorum.api.storage.StorageEngine",
             "org.kvorum.api.discovery.Discovery",
             "org.kvorum.api.backup.BackupFactory",
-            "org.kvorum.api.backup.target.BackupTarget");
+            "org.kvorum.api.backup.store.BackupTarget");
 
     static Stream<BundleJar> bundles() throws IOException {
         return ModulePath.read().bundles().stream().map(BundleJar::new);

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.itests.osgi.brought.guide.PlainTarget;
 

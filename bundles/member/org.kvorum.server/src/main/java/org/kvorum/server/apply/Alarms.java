@@ -44,7 +44,10 @@ public final class Alarms {
     }
 
     private void show(AlarmRequest alarm, int value) {
-        shown.set(value, Long.toHexString(alarm.memberId()), alarm.alarm() == AlarmRequest.CORRUPT ? "CORRUPT" : "NOSPACE");
+        shown.set(
+                value,
+                Long.toHexString(alarm.memberId()),
+                alarm.alarm() == AlarmRequest.CORRUPT ? "CORRUPT" : "NOSPACE");
     }
 
     private static List<AlarmRequest> read(Backend backend) {

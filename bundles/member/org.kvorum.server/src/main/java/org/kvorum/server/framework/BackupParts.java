@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.text.Url;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;

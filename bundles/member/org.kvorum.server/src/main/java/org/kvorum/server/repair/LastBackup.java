@@ -20,9 +20,13 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the backup for {@code --restore-if-empty}. One thread at a time, except for {@link #cancel}; calls block. */
 public final class LastBackup {
+    private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
+
     /** Clients may have seen later revisions than the backup has. */
     private static final long REVISION_MARGIN = 1_000_000_000;
 
@@ -71,6 +75,7 @@ public final class LastBackup {
                 .toList();
         try (var repository = read(others)) {
             var plan = repository.plan(new Moment.Latest(), "");
+            plan.notes().forEach(note -> LOG.atWarn().addKeyValue("note", note).log("restoring the latest backup"));
             long bump = plan.lastRevision() - plan.end().revision() + REVISION_MARGIN;
             files.locked(this::setEmptyStoreAside);
             return files.locked(() -> repository.restore(plan, alone(), bump, progress));

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 
 /** Opens a store at its first use, because the SDK loads two thousand classes. Thread-safe. */
 final class LazyStore implements ObjectStore {
@@ -52,6 +52,11 @@ final class LazyStore implements ObjectStore {
     @Override
     public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
         return store().list(folder, after, countMax);
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        return store().folders();
     }
 
     @Override

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -148,6 +148,23 @@ final class S3Objects implements ObjectStore {
             throw failure("list", folder, e);
         }
         return found;
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        var root = location.prefix();
+        var request = ListObjectsV2Request.builder()
+                .bucket(location.bucket())
+                .prefix(root)
+                .delimiter("/");
+        try {
+            return client.listObjectsV2Paginator(request.build()).commonPrefixes().stream()
+                    .map(folder -> folder.prefix()
+                            .substring(root.length(), folder.prefix().length() - 1))
+                    .toList();
+        } catch (SdkException | UncheckedIOException e) {
+            throw failure("list", "", e);
+        }
     }
 
     @Override

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.s3;
 
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.env.Environment;
 import org.osgi.service.component.annotations.Component;
 

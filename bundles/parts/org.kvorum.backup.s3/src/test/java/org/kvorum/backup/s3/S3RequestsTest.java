@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.env.system.SystemEnvironment;
 
 /**

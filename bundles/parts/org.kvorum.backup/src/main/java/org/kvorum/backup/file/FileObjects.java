@@ -12,13 +12,14 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
@@ -125,6 +126,18 @@ final class FileObjects implements ObjectStore {
         } catch (FileSystemException e) {
             throw new IOException("cannot list " + FileFailure.text(e), e);
         }
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        requireOpen();
+        var folders = new ArrayList<String>();
+        for (var name : disk.list(root)) {
+            if (!name.startsWith(".") && disk.sizeBytes(root.resolve(name)).isEmpty()) {
+                folders.add(name);
+            }
+        }
+        return folders;
     }
 
     @Override

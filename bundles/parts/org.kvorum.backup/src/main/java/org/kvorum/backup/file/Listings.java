@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
 
 /**
@@ -29,7 +29,7 @@ final class Listings {
         this.environment = environment;
     }
 
-    /** See {@link org.kvorum.api.backup.target.ObjectStore#list}. */
+    /** See {@link org.kvorum.api.backup.store.ObjectStore#list}. */
     List<StoredObject> page(Path folder, String after, int countMax) throws IOException {
         long now = environment.ticker().nanos();
         var known = rest.getAndSet(null);

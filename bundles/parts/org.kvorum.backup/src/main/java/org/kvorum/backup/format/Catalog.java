@@ -9,14 +9,15 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
 
 /** The objects of one target, by their meaning. Thread-safe; all methods but {@link #close} block. */
@@ -50,7 +51,8 @@ public final class Catalog implements AutoCloseable {
                 }
             }
         }
-        var schemes = targets.stream().map(target -> target.scheme() + "://").sorted().toList();
+        var schemes =
+                targets.stream().map(target -> target.scheme() + "://").sorted().toList();
         throw new BackupException("the URL of the backup must begin with " + String.join(" or ", schemes)
                 + ", as in file:///mnt/backup; no other kind of target is installed");
     }
@@ -84,6 +86,24 @@ public final class Catalog implements AutoCloseable {
         return list(TimelineName.FOLDER, "").stream()
                 .flatMap(object -> TimelineName.parse(object.name()).stream())
                 .toList();
+    }
+
+    /**
+     * Like {@link #timelines}, with those of which only the folder is left. A rule of the store deletes the oldest
+     * first.
+     */
+    public List<TimelineName> timelinesAndFolders() throws IOException {
+        var all = new TreeMap<String, TimelineName>();
+        timelines().forEach(timeline -> all.put(timeline.id(), timeline));
+        for (var folder : store().folders()) {
+            var timeline = TimelineName.ofFolder(folder).filter(any -> !all.containsKey(folder));
+            if (timeline.isPresent()
+                    && (!images(timeline.get()).isEmpty()
+                            || head(timeline.get()).isPresent())) {
+                all.put(folder, timeline.get());
+            }
+        }
+        return List.copyOf(all.values());
     }
 
     /** Returns the images of a timeline, oldest first. */
@@ -125,7 +145,9 @@ public final class Catalog implements AutoCloseable {
         var images = images(timeline);
         long from = images.isEmpty() ? 0 : images.get(images.size() - 1).at().index();
         var head = contents(timeline, images, from).head();
-        return head.isPresent() || from == 0 ? head : contents(timeline, images, 0).head();
+        return head.isPresent() || from == 0
+                ? head
+                : contents(timeline, images, 0).head();
     }
 
     /** Deletes the chunks that end before an index, oldest first. Returns their number. */
@@ -163,13 +185,15 @@ public final class Catalog implements AutoCloseable {
     /** Writes an object, and returns its size. */
     long put(String object, ObjectStore.Content content) throws IOException {
         var size = new AtomicLong();
-        store().put(object, target -> content.writeTo(new FilterOutputStream(target) {
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                out.write(bytes, offset, length);
-                size.addAndGet(length);
-            }
-        }));
+        store().put(
+                        object,
+                        target -> content.writeTo(new FilterOutputStream(target) {
+                            @Override
+                            public void write(byte[] bytes, int offset, int length) throws IOException {
+                                out.write(bytes, offset, length);
+                                size.addAndGet(length);
+                            }
+                        }));
         return size.get();
     }
 

@@ -103,7 +103,8 @@ public record Chunk(Anchor previous, List<LogRecord> records) {
     /** Returns whether this chunk continues a history whose last entry is the given one, directly or by an overlap. */
     public boolean continues(Anchor last) {
         int overlap = (int) (last.index() - previous.index());
-        return last.equals(overlap == 0 ? previous : Anchor.of(records.get(overlap - 1).entry()));
+        return last.equals(
+                overlap == 0 ? previous : Anchor.of(records.get(overlap - 1).entry()));
     }
 
     private static String digest(byte[] stored) {

@@ -24,7 +24,15 @@ public record Contents(TimelineName name, List<StoredImage> images, List<ChunkNa
         damaged = List.copyOf(damaged);
     }
 
-    /** Returns the images without the mark "do not use", oldest first. */
+    /** Returns one sentence for each image that is cut. */
+    public List<String> cutImages() {
+        return images.stream()
+                .filter(StoredImage::isCut)
+                .map(image -> "the object " + image.object() + " is damaged or cut")
+                .toList();
+    }
+
+    /** Returns the images that are whole and lack the mark "do not use", oldest first. */
     public List<StoredImage> usable() {
         return images.stream().filter(StoredImage::isUsable).toList();
     }
@@ -115,8 +123,10 @@ public record Contents(TimelineName name, List<StoredImage> images, List<ChunkNa
         return new Contents(
                 name,
                 listed.images,
-                Stream.concat(chunks.stream().filter(earlier), listed.chunks.stream()).toList(),
-                Stream.concat(damaged.stream().filter(earlier), listed.damaged.stream()).toList());
+                Stream.concat(chunks.stream().filter(earlier), listed.chunks.stream())
+                        .toList(),
+                Stream.concat(damaged.stream().filter(earlier), listed.damaged.stream())
+                        .toList());
     }
 
     /** Returns these contents after an object was found damaged. */
@@ -137,6 +147,7 @@ public record Contents(TimelineName name, List<StoredImage> images, List<ChunkNa
     /** Returns the timeline as the port describes it. */
     public Timeline describe() {
         var problems = new ArrayList<>(gaps());
+        problems.addAll(cutImages());
         if (usable().isEmpty()) {
             problems.add("the timeline has no usable image");
         }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.function.LongConsumer;
-import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.snapshot.SnapshotImage;
 
 /** Writes and reads images. The plain form is that of {@code etcdctl snapshot save}: the database, and its SHA-256. */

@@ -84,7 +84,8 @@ public record Keys(List<String> recipients, String identityFile, Disk disk) {
             } catch (GeneralSecurityException | IllegalArgumentException e) {
                 // Do not repeat the text: it may be a private key.
                 throw new BackupException(
-                        "value " + (writers.size() + 1) + " of --backup-recipients is not a public key of age (age1...)",
+                        "value " + (writers.size() + 1)
+                                + " of --backup-recipients is not a public key of age (age1...)",
                         e);
             }
         }
@@ -94,7 +95,10 @@ public record Keys(List<String> recipients, String identityFile, Disk disk) {
     private List<RecipientStanzaReader> readers() throws BackupException {
         var readers = new ArrayList<RecipientStanzaReader>();
         try {
-            for (var line : SmallFiles.read(disk, Path.of(identityFile)).lines().map(String::strip).toList()) {
+            for (var line : SmallFiles.read(disk, Path.of(identityFile))
+                    .lines()
+                    .map(String::strip)
+                    .toList()) {
                 if (!line.isEmpty() && !line.startsWith("#")) {
                     readers.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(line));
                 }
@@ -102,7 +106,8 @@ public record Keys(List<String> recipients, String identityFile, Disk disk) {
         } catch (IOException e) {
             throw new BackupException("cannot read " + identityFile + ": " + FileFailure.reason(e), e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new BackupException(identityFile + " has a line that is no private key of age (AGE-SECRET-KEY-1...)", e);
+            throw new BackupException(
+                    identityFile + " has a line that is no private key of age (AGE-SECRET-KEY-1...)", e);
         }
         if (readers.isEmpty()) {
             throw new BackupException(identityFile + " has no private key of age (AGE-SECRET-KEY-1...)");

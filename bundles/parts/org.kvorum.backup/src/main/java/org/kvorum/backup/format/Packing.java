@@ -14,7 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.backup.store.ObjectStore;
 
 /** Compresses and encrypts objects, and reverses that. */
 final class Packing {

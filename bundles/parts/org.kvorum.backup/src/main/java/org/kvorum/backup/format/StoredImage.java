@@ -17,6 +17,7 @@ public record StoredImage(TimelineName timeline, ImageName name, long sizeBytes,
     /** The mark "do not use". */
     public static final String EXCLUDED = ".do-not-use";
 
+    private static final String SIZE = ".size_";
     private static final String VERIFIED = ".verified_";
 
     public StoredImage {
@@ -26,6 +27,16 @@ public record StoredImage(TimelineName timeline, ImageName name, long sizeBytes,
     /** Returns the mark for a proof. */
     public static String verifiedAt(Instant time) {
         return VERIFIED + Names.time(time);
+    }
+
+    /** Returns the mark with the size of the object, which is not known when its name is chosen. */
+    public static String sizeOf(long bytes) {
+        return SIZE + bytes;
+    }
+
+    /** Returns whether the object has another size than it was written with. */
+    public boolean isCut() {
+        return marks.stream().anyMatch(mark -> mark.startsWith(SIZE) && !mark.equals(sizeOf(sizeBytes)));
     }
 
     /** Returns the whole name of the object. */
@@ -38,7 +49,7 @@ public record StoredImage(TimelineName timeline, ImageName name, long sizeBytes,
     }
 
     public boolean isUsable() {
-        return !marks.contains(EXCLUDED);
+        return !marks.contains(EXCLUDED) && !isCut();
     }
 
     /** Returns the time of the last proof. */

@@ -33,6 +33,11 @@ public record TimelineName(Instant begun, long random, Timeline.Origin origin, S
         });
     }
 
+    /** Returns the timeline of a folder whose object in {@link #FOLDER} is lost, and with it its parent and cluster. */
+    static Optional<TimelineName> ofFolder(String id) {
+        return parse(Names.join(id, "new", 0, "") + ENDING);
+    }
+
     public String id() {
         return Names.time(begun) + "-" + HexFormat.of().toHexDigits(random);
     }

@@ -83,7 +83,8 @@ public final class MemberReader implements AutoCloseable {
             var means = repository.means();
             var images = means.catalog().images(timeline);
             var usable = images.stream().filter(StoredImage::isUsable).toList();
-            long from = usable.size() < 2 ? 0 : usable.get(usable.size() - 2).at().index();
+            long from =
+                    usable.size() < 2 ? 0 : usable.get(usable.size() - 2).at().index();
             try (var scratch = new Scratch(means.environment().disk(), folder)) {
                 return new Verification(means, means.catalog().contents(timeline, images, from), scratch, Progress.NONE)
                         .run();

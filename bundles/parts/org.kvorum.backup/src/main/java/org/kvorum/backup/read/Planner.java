@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.read;
 
-import org.kvorum.backup.format.StoredImage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,6 +9,7 @@ import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.StoredImage;
 import org.kvorum.backup.format.TimelineName;
 
 /**
@@ -50,16 +50,29 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     Optional<Contents> latest() {
         var written = timelines.stream().filter(each -> each.end().isPresent()).toList();
         // A parent counts only if it has lived on, as after a drill with a copy of the disks.
-        return written.stream().reduce((older, newer) -> endsAfter(older, newer) ? older : newer);
+        return written.stream()
+                .reduce((older, newer) -> endsAfter(older, newer) ? older : newer)
+                .map(last -> timelines.stream()
+                        .filter(heir -> isLostHeir(heir, last))
+                        .findAny()
+                        .orElse(last));
+    }
+
+    /** Returns whether the cluster has gone on in a timeline of which no object is left. */
+    private static boolean isLostHeir(Contents heir, Contents last) {
+        return heir.end().isEmpty()
+                && heir.name().parent().equals(last.name().id())
+                && !continues(heir.name(), last)
+                && heir.name().begun().isAfter(last.end().orElseThrow().time());
     }
 
     private static boolean endsAfter(Contents older, Contents newer) {
         var olderEnd = older.end().orElseThrow();
         var newerEnd = newer.end().orElseThrow();
-        return newer.name().origin() == Timeline.Origin.CONTINUED
-                        && newer.name().parent().equals(older.name().id())
+        return continues(newer.name(), older)
                 ? newerEnd.index() < olderEnd.index()
-                : olderEnd.time().isAfter(newerEnd.time());
+                : olderEnd.time().isAfter(newerEnd.time())
+                        && olderEnd.time().isAfter(newer.name().begun());
     }
 
     private Optional<Route> toTime(Moment.Time moment) {
@@ -147,7 +160,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     private String advice(Contents timeline, Position position) {
-        var flags = position.revision() == 0 ? "--to " + position.time() : "--to-revision " + position.revision();
+        var flags = "--to " + position.time();
         var named = offersTimeline && 1 < timelines.size() ? " --timeline " + timeline.name().id() : "";
         return position.text() + " (" + flags + named + ")";
     }

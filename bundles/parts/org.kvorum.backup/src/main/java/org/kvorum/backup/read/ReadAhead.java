@@ -15,8 +15,8 @@ import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.ChunkName;
 
 /**
- * Reads chunks in order, and the next ones meanwhile: an hour of the log is thousands of objects, and each takes a round
- * trip. The caller reads a chunk itself if no other thread has begun, so it never waits for a task in a queue.
+ * Reads chunks in order, and the next ones meanwhile: an hour of the log is thousands of objects, and each takes a
+ * round trip. The caller reads a chunk itself if no other thread has begun, so it never waits for a task in a queue.
  */
 final class ReadAhead implements AutoCloseable {
     private static final int THREADS = 8;

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
+import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.backup.format.Anchor;
 import org.kvorum.backup.format.Chunk;
@@ -17,6 +19,7 @@ import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.DamagedObjectException;
 import org.kvorum.backup.format.Images;
 import org.kvorum.backup.format.LogRecord;
+import org.kvorum.backup.format.StoredImage;
 
 /** Follows a route: writes the image to a file, and applies the log to it by the state machine of a member. */
 final class Replay implements Closeable {
@@ -61,6 +64,20 @@ final class Replay implements Closeable {
                     "has the revision " + opened.revision() + " at the index " + opened.index() + ", unlike its name",
                     null);
         }
+        var differs = difference(image);
+        if (differs.isPresent()) {
+            throw new DamagedObjectException(image.object(), "has " + differs.get(), null);
+        }
+    }
+
+    /** Compares the state with the hash that the member has recorded for an image; empty if they are equal. */
+    Optional<String> difference(StoredImage recorded) {
+        int found = ((KvHash.Value) state().store().hashKv(0)).hash();
+        int expected = recorded.name().hash().orElse(found);
+        return found == expected
+                ? Optional.empty()
+                : Optional.of("the hash " + Integer.toUnsignedString(found) + " at "
+                        + recorded.at().text() + ", but the member had " + Integer.toUnsignedString(expected));
     }
 
     /**

@@ -21,6 +21,7 @@ import org.kvorum.backup.format.DamagedObjectException;
 import org.kvorum.backup.format.Keys;
 import org.kvorum.backup.format.StoredImage;
 import org.kvorum.backup.format.TimelineName;
+import org.kvorum.raft.tracker.Progress;
 
 /** A backup that is opened for reading. See {@link BackupRepository}. */
 public record Repository(Means means) implements BackupRepository {
@@ -29,8 +30,7 @@ public record Repository(Means means) implements BackupRepository {
      *
      * @param besideMember whether a running member shares the disk, which must then keep room for itself
      */
-    public record Means(
-            Catalog catalog, Keys keys, Environment environment, OfflineTools tools, boolean besideMember) {
+    public record Means(Catalog catalog, Keys keys, Environment environment, OfflineTools tools, boolean besideMember) {
         long room(Route route) {
             return besideMember ? 2 * route.plainBytes() : route.image().name().plainBytes();
         }
@@ -38,7 +38,7 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public List<Timeline> timelines() throws IOException {
-        return whole(means.catalog.timelines()).timelines().stream()
+        return whole(means.catalog.timelinesAndFolders()).timelines().stream()
                 .map(Contents::describe)
                 .toList();
     }
@@ -69,7 +69,7 @@ public record Repository(Means means) implements BackupRepository {
 
     /** Returns one timeline, or all if the id is empty. */
     private List<TimelineName> names(String timeline) throws IOException {
-        var all = means.catalog.timelines();
+        var all = means.catalog.timelinesAndFolders();
         if (all.isEmpty()) {
             throw new BackupException("there is no backup at " + means.catalog.url() + ": it has no timelines");
         }
@@ -94,7 +94,9 @@ public record Repository(Means means) implements BackupRepository {
         }
         var lineage = name.lineage(all.timelines().stream().map(Contents::name).toList(), any -> true);
         all.timelines().stream()
-                .filter(other -> timeline.isEmpty() && !lineage.contains(other.name()) && other.end().isPresent())
+                .filter(other -> timeline.isEmpty()
+                        && !lineage.contains(other.name())
+                        && other.end().isPresent())
                 .max(Comparator.comparingLong(Planner::lastRevision))
                 .ifPresent(other -> notes.add("The target also has another history, up to "
                         + other.end().orElseThrow().text() + ". If that is the right one, add --timeline "
@@ -169,19 +171,22 @@ public record Repository(Means means) implements BackupRepository {
             var verification = new Verification(means, contents, scratch, progress);
             var proof = verification.run();
             verification.readAll();
-            if (!contents.gaps().isEmpty()) {
-                throw new BackupException(String.join("; ", contents.gaps()) + ". " + planner.nearest(latest));
+            var problems = contents.describe().problems();
+            if (!problems.isEmpty()) {
+                throw new BackupException(String.join("; ", problems) + ". " + planner.nearest(latest));
             }
             return proof;
         } catch (DamagedObjectException damage) {
             throw new BackupException(
-                    damage.getMessage() + ". " + planner.without(damage.object()).nearest(latest), damage);
+                    damage.getMessage() + ". "
+                            + planner.without(damage.object()).nearest(latest),
+                    damage);
         }
     }
 
     @Override
     public void exclude(String image) throws IOException {
-        for (var timeline : means.catalog.timelines()) {
+        for (var timeline : means.catalog.timelinesAndFolders()) {
             for (var stored : means.catalog.images(timeline)) {
                 if (stored.object().equals(image)) {
                     if (stored.isUsable()) {

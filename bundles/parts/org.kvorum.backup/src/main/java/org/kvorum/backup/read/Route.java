@@ -40,7 +40,8 @@ record Route(Contents contents, StoredImage image, List<ChunkName> chunks, Momen
     }
 
     long sizeBytes() {
-        return image.sizeBytes() + chunks.stream().mapToLong(ChunkName::sizeBytes).sum();
+        return image.sizeBytes()
+                + chunks.stream().mapToLong(ChunkName::sizeBytes).sum();
     }
 
     /** Estimates the size of the database file at the end. */

@@ -3,19 +3,16 @@ package org.kvorum.backup.read;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Proof;
 import org.kvorum.api.backup.Moment;
-import org.kvorum.api.kv.KvHash;
 import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.DamagedObjectException;
 import org.kvorum.backup.format.Images;
-import org.kvorum.backup.format.StoredImage;
 
 /** Proves the newest part of a timeline by a restore; see {@link BackupRepository#verify}. */
 record Verification(Repository.Means means, Contents contents, Scratch scratch, Progress progress) {
@@ -32,10 +29,6 @@ record Verification(Repository.Means means, Contents contents, Scratch scratch, 
         scratch.requireRoom(means.room(route));
         try (var replay = new Replay(means, route, scratch.file(), progress)) {
             replay.openImage();
-            var differs = difference(replay, image);
-            if (differs.isPresent()) {
-                throw new DamagedObjectException(image.object(), "has " + differs.get(), null);
-            }
             replay.applyLog(Long.MAX_VALUE);
             proof = new Proof(
                     contents.name().id(), image.describe(), image.name().hash(), replay.entries(), replay.position());
@@ -49,23 +42,15 @@ record Verification(Repository.Means means, Contents contents, Scratch scratch, 
         try (var replay = new Replay(means, before.get(), scratch.file(), progress)) {
             replay.openImage();
             replay.applyLog(index);
-            var differs = difference(replay, image);
+            var differs = replay.difference(image);
             if (differs.isPresent()) {
-                throw new BackupException("the image " + before.get().image().object() + " and the log after it lead to "
-                        + differs.get() + "; one of the two members that made the images had wrong data");
+                throw new BackupException(
+                        "the image " + before.get().image().object() + " and the log after it lead to " + differs.get()
+                                + "; one of the two members that made the images had wrong data");
             }
             return new Proof(
                     proof.timeline(), proof.image(), proof.hash(), proof.entries() + replay.entries(), proof.end());
         }
-    }
-
-    private static Optional<String> difference(Replay replay, StoredImage recorded) {
-        int found = ((KvHash.Value) replay.state().store().hashKv(0)).hash();
-        int expected = recorded.name().hash().orElse(found);
-        return found == expected
-                ? Optional.empty()
-                : Optional.of("the hash " + Integer.toUnsignedString(found) + " at " + recorded.at().text()
-                        + ", but the member had " + Integer.toUnsignedString(expected));
     }
 
     /** Reads all objects of the timeline, and checks their digests. */

@@ -72,7 +72,8 @@ final class Backlog {
 
     /**
      * Returns the latest time at which this entry or an earlier one was proposed. That is before its answer, and not
-     * before its request. An entry from a member without a backup, such as an etcd, has no time: it gets the present one.
+     * before its request. An entry from a member without a backup, such as an etcd, has no time: it gets the present
+     * one.
      */
     private long millisOf(Entry entry) {
         long now = clock.millis();
@@ -112,8 +113,8 @@ final class Backlog {
     }
 
     /**
-     * Returns the entries from an index on: at least one, and otherwise about as many bytes as given. Empty if the first
-     * one is not here.
+     * Returns the entries from an index on: at least one, and otherwise about as many bytes as given. Empty if the
+     * first one is not here.
      */
     List<LogRecord> from(long index, long bytesWanted) {
         var records = new ArrayList<LogRecord>();
@@ -142,7 +143,8 @@ final class Backlog {
         return first < 0
                 ? List.of()
                 : blocks.subList(first, blocks.size()).stream()
-                        .map(block -> new Block(block.firstIndex, block.buffer.duplicate().flip()))
+                        .map(block -> new Block(
+                                block.firstIndex, block.buffer.duplicate().flip()))
                         .toList();
     }
 

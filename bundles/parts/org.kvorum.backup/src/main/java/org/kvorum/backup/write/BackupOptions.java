@@ -44,8 +44,9 @@ public record BackupOptions(
         if (options.verifies()
                 && !settings.get(Setting.BACKUP_RECIPIENTS).isEmpty()
                 && settings.get(Setting.BACKUP_IDENTITY_FILE).isEmpty()) {
-            throw new StartException("--backup-verify-interval needs a key to read the encrypted backup: give the member"
-                    + " one by --backup-identity-file, and add its public key to --backup-recipients");
+            throw new StartException(
+                    "--backup-verify-interval needs a key to read the encrypted backup: give the member"
+                            + " one by --backup-identity-file, and add its public key to --backup-recipients");
         }
         return options;
     }
@@ -64,7 +65,9 @@ public record BackupOptions(
 
     /** Returns the time between two looks at the target while there are new entries, in nanoseconds. */
     long lookNanos() {
-        return Math.min(5 * logInterval.toNanos(), logInterval.toNanos() + Duration.ofSeconds(30).toNanos());
+        return Math.min(
+                5 * logInterval.toNanos(),
+                logInterval.toNanos() + Duration.ofSeconds(30).toNanos());
     }
 
     /** Returns the time between two checks of the chain since the last image, in nanoseconds. */

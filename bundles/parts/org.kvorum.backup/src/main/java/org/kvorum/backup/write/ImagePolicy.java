@@ -36,7 +36,8 @@ final class ImagePolicy {
         if (Math.max(options.imageLogBytes(), image.name().plainBytes()) <= logBytes) {
             return Optional.of("the log since the last image has " + HumanSize.of(logBytes));
         }
-        var wait = chain.isEmpty() ? Collections.max(List.of(RENEWAL, options.imageInterval())) : options.imageInterval();
+        var wait =
+                chain.isEmpty() ? Collections.max(List.of(RENEWAL, options.imageInterval())) : options.imageInterval();
         return hasPassed(wait, image.name().made(), now)
                 ? Optional.of("the last image is older than " + GoDuration.format(wait))
                 : Optional.empty();
@@ -45,8 +46,8 @@ final class ImagePolicy {
     /** Returns whether the newest image does not lead to the end of the timeline. */
     static boolean hasGap(Contents recent) {
         return recent.newest(any -> true)
-                .filter(image -> recent.reach(image).index()
-                        < recent.end().orElseThrow().index())
+                .filter(image ->
+                        recent.reach(image).index() < recent.end().orElseThrow().index())
                 .isPresent();
     }
 

@@ -18,6 +18,7 @@ import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Failures;
 import org.kvorum.backup.format.ImageName;
 import org.kvorum.backup.format.Images;
+import org.kvorum.backup.format.StoredImage;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.write.Problems.Step;
 import org.kvorum.text.GoDuration;
@@ -55,7 +56,10 @@ final class Imager {
         var taken = new AtomicReference<Optional<Taken>>(Optional.empty());
         Runnable note = () -> taken.set(context.backlog()
                 .tip(context.member().status().appliedIndex())
-                .map(tip -> new Taken(new Position(tip.index(), store.revision(), tip.time()), store.compactRevision(), store.keys() > 0)));
+                .map(tip -> new Taken(
+                        new Position(tip.index(), store.revision(), tip.time()),
+                        store.compactRevision(),
+                        store.keys() > 0)));
         return context.source().image(note).thenCompose(image -> {
             open.set(image);
             if (closed) {
@@ -64,8 +68,8 @@ final class Imager {
             return onLoop(() -> {
                 try {
                     catalog.requireOpen();
-                    var state = taken.get()
-                            .orElseThrow(() -> new IOException("the member has just received a snapshot"));
+                    var state =
+                            taken.get().orElseThrow(() -> new IOException("the member has just received a snapshot"));
                     write(timeline, image, state, reason);
                 } finally {
                     release();
@@ -85,6 +89,7 @@ final class Imager {
                 context.member().memberId(),
                 context.keys().encrypts());
         long size = Images.write(catalog, name.in(timeline), image, context.keys());
+        catalog.note(name.in(timeline) + StoredImage.sizeOf(size), "The size of the image, in bytes.");
         context.written().add((double) size, "image");
         LOG.atInfo()
                 .addKeyValue("image", name.in(timeline))

@@ -71,7 +71,9 @@ public final class MemberBackup implements Backup {
         options = BackupOptions.of(settings);
         environment = parts.part(Environment.class);
         keys = new Keys(
-                settings.get(Setting.BACKUP_RECIPIENTS), settings.get(Setting.BACKUP_IDENTITY_FILE), environment.disk());
+                settings.get(Setting.BACKUP_RECIPIENTS),
+                settings.get(Setting.BACKUP_IDENTITY_FILE),
+                environment.disk());
         keys.check();
         logs = new Catalog(url, parts);
         images = new Catalog(url, parts);
@@ -111,8 +113,10 @@ public final class MemberBackup implements Backup {
         long started = environment.clock().millis();
         gauge("lag_seconds", "The age of the oldest write that the backup lacks.", () -> lagNanos() / 1e9);
         gauge("writing", "1 if this member writes the backup, 0 if not.", () -> status().writing() ? 1 : 0);
-        gauge("problems", "The number of things that are wrong with the backup.", () -> status().problems().size());
-        gauge("backlog_bytes", "The memory of the log entries that are kept for the backup.", () -> (double) backlog.bytes());
+        gauge("problems", "The number of things that are wrong with the backup.", () -> status().problems()
+                .size());
+        gauge("backlog_bytes", "The memory of the log entries that are kept for the backup.", () ->
+                (double) backlog.bytes());
         gauge(
                 "last_image_timestamp_seconds",
                 "When the newest image of the backup was made; 0 if there is none.",
@@ -122,7 +126,9 @@ public final class MemberBackup implements Backup {
                     "proof_age_seconds",
                     "The time since the last trial restore of the backup; without one, since the start.",
                     () -> (environment.clock().millis()
-                                    - status().lastProof().map(Instant::toEpochMilli).orElse(started))
+                                    - status().lastProof()
+                                            .map(Instant::toEpochMilli)
+                                            .orElse(started))
                             / 1e3);
         }
     }
@@ -163,7 +169,8 @@ public final class MemberBackup implements Backup {
                 recent.map(contents -> contents.name().id()).orElse(""),
                 shipper().filter(Shipper::isWriting).isPresent(),
                 Duration.ofNanos(lag),
-                recent.flatMap(contents -> contents.newest(any -> true)).map(image -> image.name().made()),
+                recent.flatMap(contents -> contents.newest(any -> true))
+                        .map(image -> image.name().made()),
                 recent.flatMap(Upkeep::lastProof),
                 found);
     }

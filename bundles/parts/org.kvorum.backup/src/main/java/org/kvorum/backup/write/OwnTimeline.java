@@ -2,6 +2,7 @@
 package org.kvorum.backup.write;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -136,7 +137,8 @@ final class OwnTimeline {
             }
             var match = match(candidate, last.last());
             var before = ends.put(candidate.id(), last.last().index());
-            if (match != Match.DIFFERENT && (before == null || before < last.last().index())) {
+            if (match != Match.DIFFERENT
+                    && (before == null || before < last.last().index())) {
                 writers.add(last.writer());
             }
             if (match == Match.SAME && last.last().requestId() != 0) {
@@ -208,8 +210,12 @@ final class OwnTimeline {
             origin = Timeline.Origin.FORKED;
         }
         var begun = context.now();
-        if (!all.isEmpty() && !all.get(all.size() - 1).begun().isBefore(begun)) {
-            begun = all.get(all.size() - 1).begun().plusMillis(1);
+        // The order of timelines must not depend on a clock that is behind.
+        for (var older : all) {
+            var end = older.id().equals(parent) || older.equals(all.get(all.size() - 1))
+                    ? catalog.head(older).map(last -> last.end().time()).orElse(older.begun())
+                    : older.begun();
+            begun = Collections.max(List.of(begun, older.begun().plusMillis(1), end.plusMillis(1)));
         }
         var timeline = new TimelineName(
                 begun,

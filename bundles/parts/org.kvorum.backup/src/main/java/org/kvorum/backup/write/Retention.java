@@ -25,7 +25,8 @@ record Retention(Context context, Catalog catalog) {
         }
         var policy = new RetentionPolicy(images, context.now(), context.options());
         var base = policy.base().orElse(null);
-        long baseIndex = base != null && base.timeline().equals(timeline) ? base.at().index() : 0;
+        long baseIndex =
+                base != null && base.timeline().equals(timeline) ? base.at().index() : 0;
         // A log that is kept for ever is too long to list after each image.
         var log = context.options().logRetention().isZero()
                 ? new Contents(timeline, List.of(), List.of(), List.of())

@@ -50,8 +50,8 @@ final class RetentionPolicy {
         int proven = options.verifies() ? lastVerified().map(images::indexOf).orElse(-1) : images.size();
         var windowStart = asOf.minus(options.logRetention());
         return settled.stream()
-                .takeWhile(image -> images.indexOf(image) <= proven
-                        && !image.name().made().isAfter(windowStart))
+                .takeWhile(image ->
+                        images.indexOf(image) <= proven && !image.name().made().isAfter(windowStart))
                 .reduce((older, newer) -> newer);
     }
 

@@ -185,7 +185,8 @@ final class Shipper {
         if (readyNanos.isEmpty()) {
             readyNanos = OptionalLong.of(context.nanos());
         }
-        long place = WriterPolicy.place(member.memberId(), member.leader(), member.cluster().members());
+        long place = WriterPolicy.place(
+                member.memberId(), member.leader(), member.cluster().members());
         return place * context.options().lookNanos() <= context.nanos() - readyNanos.getAsLong();
     }
 

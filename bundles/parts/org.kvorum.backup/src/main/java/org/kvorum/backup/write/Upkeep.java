@@ -45,6 +45,7 @@ final class Upkeep {
     }
 
     void consider(Contents recent) {
+        recent.cutImages().forEach(context.problems()::gap);
         if (ImagePolicy.hasGap(recent)) {
             recent.gaps().forEach(context.problems()::gap);
         }
@@ -76,7 +77,10 @@ final class Upkeep {
                             } else {
                                 // Each attempt reads the whole database.
                                 imagePauseNanos = Math.min(
-                                        2 * imagePauseNanos + context.options().logInterval().toNanos(),
+                                        2 * imagePauseNanos
+                                                + context.options()
+                                                        .logInterval()
+                                                        .toNanos(),
                                         5 * context.options().checkNanos());
                                 context.problems().failed(Step.IMAGE, "write an image", Futures.unwrap(failure));
                             }
@@ -109,7 +113,8 @@ final class Upkeep {
         var unused = reader.verify(timeline)
                 .thenCompose(proof -> imager.mark(
                                 proof.image().name() + StoredImage.verifiedAt(context.now()),
-                                "A member has restored this image, and the log up to " + proof.end().text() + ".")
+                                "A member has restored this image, and the log up to "
+                                        + proof.end().text() + ".")
                         .thenApply(marked -> proof))
                 .whenCompleteAsync(
                         (proof, failure) -> {

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.env.sim.Simulation;
 

@@ -52,7 +52,8 @@ final class ChunkTest {
         var value = new byte[100_000];
         new Random(index).nextBytes(value);
         var put = new PutRequest(Bytes.utf8("secret"), Bytes.wrap(value), 0, false, false, false);
-        return new LogRecord(new Entry(1, index, EntryType.NORMAL, new Envelope(requestId, "", 0, put).encode()), index, 9);
+        return new LogRecord(
+                new Entry(1, index, EntryType.NORMAL, new Envelope(requestId, "", 0, put).encode()), index, 9);
     }
 
     private Keys identity(String text) {

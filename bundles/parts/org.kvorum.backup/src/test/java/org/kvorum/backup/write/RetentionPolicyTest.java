@@ -30,13 +30,16 @@ final class RetentionPolicyTest {
     }
 
     private static StoredImage image(long minute, String... marks) {
-        var name = new ImageName(new Position(minute, minute, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false);
+        var name =
+                new ImageName(new Position(minute, minute, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false);
         return new StoredImage(TIMELINE, name, 1, List.of(marks));
     }
 
     private static List<Long> obsolete(List<StoredImage> images, long minute, BackupOptions options, boolean linked) {
         return new RetentionPolicy(images, at(minute), options)
-                .obsolete((from, to) -> linked).stream().map(image -> image.at().index()).toList();
+                .obsolete((from, to) -> linked).stream()
+                        .map(image -> image.at().index())
+                        .toList();
     }
 
     @Test
@@ -45,9 +48,11 @@ final class RetentionPolicyTest {
         long end = Duration.ofDays(60).toMinutes();
         for (long minute = 0; minute <= end; minute += 60) {
             images.add(image(minute));
-            images.removeAll(new RetentionPolicy(List.copyOf(images), at(minute), DEFAULTS).obsolete((from, to) -> true));
+            images.removeAll(
+                    new RetentionPolicy(List.copyOf(images), at(minute), DEFAULTS).obsolete((from, to) -> true));
         }
-        var hours = images.stream().map(image -> (end - image.at().index()) / 60).toList();
+        var hours =
+                images.stream().map(image -> (end - image.at().index()) / 60).toList();
         assertThat(hours)
                 .startsWith(600L, 432L, 264L, 168L, 144L, 120L, 96L, 72L, 48L, 25L, 24L, 23L)
                 .hasSize(9 + 26);

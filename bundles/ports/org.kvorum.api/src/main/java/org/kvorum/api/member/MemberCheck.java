@@ -57,7 +57,8 @@ public enum MemberCheck {
             return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
         }
         return switch (this) {
-            case DATA_CORRUPTION -> answer(!member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty(), "alarm activated: CORRUPT");
+            case DATA_CORRUPTION ->
+                answer(!member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty(), "alarm activated: CORRUPT");
             case SERIALIZABLE_READ -> read(member, true);
             case LINEARIZABLE_READ -> read(member, false);
             case NON_LEARNER -> answer(member.status().learner(), "not supported for learner");

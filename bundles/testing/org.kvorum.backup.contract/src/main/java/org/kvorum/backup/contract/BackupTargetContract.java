@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.env.system.SystemEnvironment;
 
 /**
@@ -182,6 +182,7 @@ public abstract class BackupTargetContract {
                 put(store, name, name);
             }
             assertThat(names(store, "f", "", PAGE)).containsExactly("c", "e");
+            assertThat(store.folders()).containsExactlyInAnyOrder("f", "f-x", "ff");
             // Folders do not count for the length.
             assertThat(names(store, "f", "", 1)).containsExactly("c");
             assertThat(names(store, "f", "", 2)).containsExactly("c", "e");

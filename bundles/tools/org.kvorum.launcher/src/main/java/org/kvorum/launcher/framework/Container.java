@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.launcher.failpoints.Gofail;

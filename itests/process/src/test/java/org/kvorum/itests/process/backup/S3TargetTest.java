@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.backup.target.BackupTarget;
+import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.backup.s3.S3Target;
 import org.kvorum.itests.support.FreePorts;

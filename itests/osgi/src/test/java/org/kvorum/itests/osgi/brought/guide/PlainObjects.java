@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
-import org.kvorum.api.backup.target.ObjectStore;
-import org.kvorum.api.backup.target.StoredObject;
+import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.api.backup.store.StoredObject;
 
 /** Objects as files. A new one is written under a hidden name, and renamed when it is whole. */
 final class PlainObjects implements ObjectStore {
@@ -61,6 +61,17 @@ final class PlainObjects implements ObjectStore {
                             !object.name().startsWith(".") && object.name().compareTo(after) > 0)
                     .sorted(Comparator.comparing(StoredObject::name))
                     .limit(countMax)
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        try (var files = Files.list(path(""))) {
+            return files.filter(Files::isDirectory)
+                    .map(folder -> folder.getFileName().toString())
                     .toList();
         } catch (NoSuchFileException e) {
             return List.of();

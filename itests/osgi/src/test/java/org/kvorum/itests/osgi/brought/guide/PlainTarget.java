@@ -2,8 +2,8 @@
 package org.kvorum.itests.osgi.brought.guide;
 
 import java.nio.file.Path;
-import org.kvorum.api.backup.target.BackupTarget;
-import org.kvorum.api.backup.target.ObjectStore;
+import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.env.Environment;
 import org.osgi.service.component.annotations.Component;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.backup.target;
+package org.kvorum.api.backup.store;
 
 /**
  * An object in the list of a folder.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.backup.target;
+package org.kvorum.api.backup.store;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,6 +41,11 @@ public interface ObjectStore extends AutoCloseable {
      * @param countMax the length of the result, unless there are fewer objects; at most 1000
      */
     List<StoredObject> list(String folder, String after, int countMax) throws IOException;
+
+    /**
+     * Returns the first parts of all names that have several, in any order. A folder without objects may be among them.
+     */
+    List<String> folders() throws IOException;
 
     /**
      * Deletes an object; nothing happens if it is missing.

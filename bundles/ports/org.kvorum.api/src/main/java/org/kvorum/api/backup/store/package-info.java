@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The places where backups are kept. To add one, register a {@link org.kvorum.api.backup.target.BackupTarget} as a
+ * The places where backups are kept. To add one, register a {@link org.kvorum.api.backup.store.BackupTarget} as a
  * service, and run the tests of {@code org.kvorum.backup.contract} on it.
  */
 @Export
 @Version("1.0.0")
 @NullMarked
-package org.kvorum.api.backup.target;
+package org.kvorum.api.backup.store;
 
 import org.jspecify.annotations.NullMarked;
 import org.osgi.annotation.bundle.Export;
