@@ -58,7 +58,7 @@ tls:
 
 # The continuous backup: see docs/operate/backup.md. An empty value leaves the default of its flag.
 backup:
-  # Such as s3://bucket/prefix, or file:///backup with a volume for all pods in extraVolumes. One place for each cluster.
+  # Such as s3://bucket/prefix, or file:///backup with a shared volume in extraVolumes. One place for each cluster.
   target: ""
   # Public keys of age (age1...), to which the backup is encrypted.
   recipients: []

@@ -153,7 +153,8 @@ final class Machine {
 
     /** Returns a machine that only restores. */
     static Machine spare(Run run, SimNetwork network) {
-        return new Machine(run, network, SPARE, true, () -> List.of("--initial-cluster=m" + SPARE + "=" + World.peerUrl(SPARE)));
+        return new Machine(
+                run, network, SPARE, true, () -> List.of("--initial-cluster=m" + SPARE + "=" + World.peerUrl(SPARE)));
     }
 
     /** Opens the continuous backup, at a target without faults. */
@@ -656,15 +657,17 @@ final class Machine {
                 "--strict-reconfig-check=" + scenario.get(Scenario.STRICT_RECONFIG),
                 "--watch-progress-notify-interval=2s"));
         if (scenario.hasBackup()) {
-            all.addAll(0, List.of(
-                    "--backup-to=" + SimTarget.URL,
-                    "--backup-log-interval=200ms",
-                    "--backup-image-interval=3s",
-                    "--backup-image-log-bytes=30000",
-                    "--backup-retention-log=" + Restores.RETENTION.toSeconds() + "s",
-                    "--backup-retention-age=12s",
-                    "--backup-retention-count=1",
-                    "--backup-verify-interval=" + (scenario.seed() % 2 == 0 ? "4s" : "0s")));
+            all.addAll(
+                    0,
+                    List.of(
+                            "--backup-to=" + SimTarget.URL,
+                            "--backup-log-interval=200ms",
+                            "--backup-image-interval=3s",
+                            "--backup-image-log-bytes=30000",
+                            "--backup-retention-log=" + Restores.RETENTION.toSeconds() + "s",
+                            "--backup-retention-age=12s",
+                            "--backup-retention-count=1",
+                            "--backup-verify-interval=" + (scenario.seed() % 2 == 0 ? "4s" : "0s")));
         }
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());
         if (outcome instanceof Outcome.Run accepted) {

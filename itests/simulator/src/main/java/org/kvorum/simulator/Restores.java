@@ -75,7 +75,8 @@ final class Restores {
 
     private List<Timeline> own(BackupRepository backup) throws IOException {
         return backup.timelines().stream()
-                .filter(timeline -> run.target.isWrittenNow(timeline.id()) && !timeline.spans().isEmpty())
+                .filter(timeline -> run.target.isWrittenNow(timeline.id())
+                        && !timeline.spans().isEmpty())
                 .toList();
     }
 
@@ -92,7 +93,8 @@ final class Restores {
         if (trueClocks && from < to && dice.chance(0.5)) {
             var time = Instant.ofEpochMilli(dice.between(from, to - 1));
             long revision = restore(machine, backup, new Moment.Time(time), timeline.id());
-            long ago = Duration.between(time, machine.environment().clock().instant()).toNanos();
+            long ago = Duration.between(time, machine.environment().clock().instant())
+                    .toNanos();
             timed.add(new Timed(run.simulation.nanos() - ago, revision));
             world.trace().count("restores of a time");
         } else if (span.from().revision() <= span.to().revision()) {
@@ -109,7 +111,8 @@ final class Restores {
             long index = each.position.index();
             if (timelines.stream()
                     .flatMap(timeline -> timeline.spans().stream())
-                    .noneMatch(span -> span.from().index() <= index && index <= span.to().index())) {
+                    .noneMatch(span ->
+                            span.from().index() <= index && index <= span.to().index())) {
                 world.violation("backup", "a moment within the retention is lost: " + each);
             }
         }
@@ -128,7 +131,8 @@ final class Restores {
 
     private long restore(Machine machine, BackupRepository backup, Moment moment, String timeline) throws IOException {
         var position = machine.restore(backup, backup.plan(moment, timeline));
-        var state = new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE))).state();
+        var state =
+                new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE))).state();
         require(state.revision(), position.revision());
         if (world.startRevision() <= state.revision()) {
             world.recordState(world.clock().now(), state);
@@ -148,16 +152,26 @@ final class Restores {
                 .flatMap(machine -> machine.member().stream())
                 .map(member -> member.diagnostics().backup())
                 .toList();
-        return statuses.stream().anyMatch(status -> status.writing() && status.lastImage().isPresent())
+        return statuses.stream()
+                        .anyMatch(
+                                status -> status.writing() && status.lastImage().isPresent())
                 && statuses.stream().map(BackupStatus::timeline).distinct().count() == 1
-                && statuses.stream().allMatch(status -> status.lag().isZero() && status.problems().isEmpty());
+                && statuses.stream()
+                        .allMatch(status ->
+                                status.lag().isZero() && status.problems().isEmpty());
     }
 
     /** Checks that the latest moment has at least this revision, and that the backup can be proven. */
     void checkLatest(long least) {
         attempt((machine, backup) -> {
             var latest = new Moment.Latest();
-            var own = world.machines().get(0).member().orElseThrow().diagnostics().backup().timeline();
+            var own = world.machines()
+                    .get(0)
+                    .member()
+                    .orElseThrow()
+                    .diagnostics()
+                    .backup()
+                    .timeline();
             // Among clusters, "latest" goes by their clocks.
             var timeline = trueClocks ? backup.plan(latest, "").timeline() : own;
             long revision = restore(machine, backup, latest, timeline);
@@ -180,7 +194,8 @@ final class Restores {
             }
             var timeline = timelines.get(timelines.size() - 1);
             var span = timeline.spans().get(timeline.spans().size() - 1);
-            var moment = new Moment.Revision(Math.max(span.from().revision(), span.to().revision()));
+            var moment = new Moment.Revision(
+                    Math.max(span.from().revision(), span.to().revision()));
             return Optional.of(backup.plan(moment, timeline.id()));
         }
     }

@@ -144,8 +144,9 @@ final class SimNetwork {
         if (vote != null
                 && everybody().stream()
                         .map(other -> other.service().status())
-                        .noneMatch(status ->
-                                status.memberId() == vote.to() && status.term() == vote.term() && status.leader() == 0)) {
+                        .noneMatch(status -> status.memberId() == vote.to()
+                                && status.term() == vote.term()
+                                && status.leader() == 0)) {
             votes.remove(machine);
         }
     }

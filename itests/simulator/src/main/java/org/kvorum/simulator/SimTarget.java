@@ -23,8 +23,8 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 
 /**
- * The place for the backups of a run, at {@link #URL}. While it is faulty, it is slow, is away for one member or for all,
- * loses answers, and makes objects long after their call has failed.
+ * The place for the backups of a run, at {@link #URL}. While it is faulty, it is slow, is away for one member or for
+ * all, loses answers, and makes objects long after their call has failed.
  */
 final class SimTarget {
     static final String URL = "sim://backup";

@@ -148,8 +148,8 @@ public final class Simulate implements Callable<Integer> {
                         HistoryPage.near(report.history(), violation.operations(), 5), violation.operations()));
             }
         }
-        out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + (backup ? " --backup" : "") + " --seed "
-                + report.scenario().seed());
+        out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + (backup ? " --backup" : "")
+                + " --seed " + report.scenario().seed());
         out.flush();
     }
 }

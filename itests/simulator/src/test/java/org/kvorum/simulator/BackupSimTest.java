@@ -52,7 +52,8 @@ final class BackupSimTest {
 
     private static ScriptedCluster start(Mixture mixture, String... flags) {
         var all = Stream.concat(Stream.of(RARE_IMAGES), Stream.of(flags)).toArray(String[]::new);
-        var started = new ScriptedCluster(mixture.and(Scenario.SNAPSHOT_COUNT, 10_000).of(1), Sabotage.NONE, all);
+        var started =
+                new ScriptedCluster(mixture.and(Scenario.SNAPSHOT_COUNT, 10_000).of(1), Sabotage.NONE, all);
         started.await(() -> started.leader().diagnostics().backup().lastImage().isPresent());
         return started;
     }
@@ -62,7 +63,8 @@ final class BackupSimTest {
     }
 
     private long propose(Command command) {
-        assertThat(cluster.succeeds(cluster.leader().propose(command, Caller.process()))).isTrue();
+        assertThat(cluster.succeeds(cluster.leader().propose(command, Caller.process())))
+                .isTrue();
         return cluster.leader().keys().store().revision();
     }
 
@@ -82,7 +84,9 @@ final class BackupSimTest {
         try (var backup = machine.readBackup()) {
             machine.restore(backup, backup.plan(moment, ""));
         } catch (BackupException e) {
-            assertThat(machine.environment().disk().files()).as("a failed restore leaves nothing").isEmpty();
+            assertThat(machine.environment().disk().files())
+                    .as("a failed restore leaves nothing")
+                    .isEmpty();
             throw e;
         }
         return new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE)));
@@ -128,7 +132,9 @@ final class BackupSimTest {
         var before = Set.copyOf(cluster.target().objects().keySet());
         cluster.kill(cluster.machineOf(cluster.leader()));
         pass(100);
-        assertThat(cluster.target().objects().keySet()).as("one image for the changes, and its size").hasSize(before.size() + 2);
+        assertThat(cluster.target().objects().keySet())
+                .as("one image for the changes, and its size")
+                .hasSize(before.size() + 2);
         pass(100);
         assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 2);
     }
@@ -142,7 +148,8 @@ final class BackupSimTest {
         long second = put("second");
         cluster.kill(cluster.machineOf(cluster.leader()));
         pass(5);
-        assertThat(timelines()).singleElement().satisfies(only -> assertThat(only.spans()).hasSize(1));
+        assertThat(timelines()).singleElement().satisfies(only -> assertThat(only.spans())
+                .hasSize(1));
         assertThat(revisionOf(LATEST)).isEqualTo(second);
         assertThat(revisionOf(new Moment.Time(between))).isEqualTo(first);
     }
@@ -167,11 +174,16 @@ final class BackupSimTest {
         long revision = put("k");
         pass(15);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        assertThat(leader.diagnostics().backup().problems()).singleElement().asString().contains("does not answer");
+        assertThat(leader.diagnostics().backup().problems())
+                .singleElement()
+                .asString()
+                .contains("does not answer");
         for (int i = 0; i < 40; i++) {
             revision = putAndWait("k");
         }
-        assertThat(cluster.members()).filteredOn(member -> member.diagnostics().backup().writing()).containsExactly(leader);
+        assertThat(cluster.members())
+                .filteredOn(member -> member.diagnostics().backup().writing())
+                .containsExactly(leader);
         assertThat(leader.diagnostics().backup().problems()).isEmpty();
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
@@ -182,7 +194,8 @@ final class BackupSimTest {
         long last = putAndWait("k");
         cluster.target().goAway("", Duration.ofSeconds(60));
         for (int i = 0; i < 30; i++) {
-            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "big", 60_000))).isTrue();
+            assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "big", 60_000)))
+                    .isTrue();
         }
         var lost = now();
         pass(1);
@@ -314,7 +327,9 @@ final class BackupSimTest {
             revision = putAndWait("k" + i);
         }
         var objects = cluster.target().objects();
-        objects.put(fromEnd("/images/", 1), Objects.requireNonNull(objects.get(fromEnd("/images/", 0))).clone());
+        objects.put(
+                fromEnd("/images/", 1),
+                Objects.requireNonNull(objects.get(fromEnd("/images/", 0))).clone());
         flipBit(fromEnd("/images/", 0));
         for (long wanted = 2; wanted <= revision; wanted++) {
             assertThat(revisionOf(new Moment.Revision(wanted))).isEqualTo(wanted);
@@ -344,7 +359,9 @@ final class BackupSimTest {
         cluster.await(() -> cluster.leader().diagnostics().backup().lastProof().isPresent());
         flipBit(fromEnd("/images/", 0));
         pass(200);
-        assertThat(timelines().get(0).images()).extracting(Timeline.Image::usable).containsExactly(false, true);
+        assertThat(timelines().get(0).images())
+                .extracting(Timeline.Image::usable)
+                .containsExactly(false, true);
         assertThat(cluster.leader().diagnostics().backup().problems()).isEmpty();
         assertThat(verify().end().revision()).isEqualTo(revision);
     }
@@ -368,7 +385,9 @@ final class BackupSimTest {
         var timelines = timelines();
         assertThat(timelines).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
         assertThat(timelines.get(1).parent()).isEqualTo(timelines.get(0).id());
-        assertThat(cluster.target().objects().keySet()).filteredOn(name -> name.startsWith(timelines.get(0).id())).allMatch(old::contains);
+        assertThat(cluster.target().objects().keySet())
+                .filteredOn(name -> name.startsWith(timelines.get(0).id()))
+                .allMatch(old::contains);
         assertThat(revisionOf(LATEST)).isEqualTo(shared + 1);
     }
 
@@ -386,7 +405,10 @@ final class BackupSimTest {
     @Test
     void retentionKeepsItsWindowAndThinsOlderImages() throws IOException {
         cluster = start(
-                Mixture.backups(), "--backup-image-interval=10s", "--backup-retention-log=30s", "--backup-retention-age=0s");
+                Mixture.backups(),
+                "--backup-image-interval=10s",
+                "--backup-retention-log=30s",
+                "--backup-retention-age=0s");
         var revisions = new ArrayList<Long>();
         for (int i = 0; i < 90; i++) {
             revisions.add(putAndWait("k"));
@@ -395,7 +417,9 @@ final class BackupSimTest {
             assertThat(revisionOf(new Moment.Revision(revision))).isEqualTo(revision);
         }
         assertThat(objects("/images/")).hasSizeLessThan(11);
-        assertThat(revisionOf(new Moment.Revision(1))).as("the first image of the day").isEqualTo(1);
+        assertThat(revisionOf(new Moment.Revision(1)))
+                .as("the first image of the day")
+                .isEqualTo(1);
         assertThatThrownBy(() -> restore(new Moment.Revision(20))).hasMessageContaining("The next is");
     }
 }

@@ -776,7 +776,8 @@ enum Mutant implements Sabotage {
     },
 
     /** An entry counts from when the backup sees it, and not from its proposal. */
-    BACKUP_TIMED_BY_ITS_WRITER(Mixture.backups(Fault.KILL).and(Scenario.MEMBERS, 1).and(Scenario.CALM, Duration.ofMillis(300))) {
+    BACKUP_TIMED_BY_ITS_WRITER(
+            Mixture.backups(Fault.KILL).and(Scenario.MEMBERS, 1).and(Scenario.CALM, Duration.ofMillis(300))) {
         @Override
         public BackupFactory on(BackupFactory backups) {
             return entries(
@@ -966,14 +967,17 @@ enum Mutant implements Sabotage {
 
     /** Changes the commands that a backup is told. */
     private static BackupFactory entries(BackupFactory backups, UnaryOperator<Entry> change) {
-        return wrap(BackupFactory.class, backups, (open, settings, opening) -> wrap(
-                Backup.class,
-                (Backup) Objects.requireNonNull(opening.with(settings)),
-                (method, arguments, call) -> method.equals("applied")
-                                && arguments[0] instanceof Entry entry
-                                && entry.type() == EntryType.NORMAL
-                        ? call.with(change.apply(entry), arguments[1])
-                        : call.with(arguments)));
+        return wrap(
+                BackupFactory.class,
+                backups,
+                (open, settings, opening) -> wrap(
+                        Backup.class,
+                        (Backup) Objects.requireNonNull(opening.with(settings)),
+                        (method, arguments, call) -> method.equals("applied")
+                                        && arguments[0] instanceof Entry entry
+                                        && entry.type() == EntryType.NORMAL
+                                ? call.with(change.apply(entry), arguments[1])
+                                : call.with(arguments)));
     }
 
     private static Entry withData(Entry entry, Bytes data) {

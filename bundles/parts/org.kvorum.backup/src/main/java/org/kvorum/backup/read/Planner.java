@@ -22,7 +22,10 @@ import org.kvorum.backup.format.TimelineName;
 record Planner(List<Contents> timelines, boolean offersTimeline) {
     /** Returns the index from which the chunks of a timeline matter for a moment. */
     static long firstIndex(List<StoredImage> images, Moment moment) {
-        var usable = images.stream().filter(StoredImage::isUsable).map(StoredImage::at).toList();
+        var usable = images.stream()
+                .filter(StoredImage::isUsable)
+                .map(StoredImage::at)
+                .toList();
         var earlier = moment instanceof Moment.Revision wanted ? new Moment.Revision(wanted.revision() - 1) : moment;
         var before = usable.stream().filter(at -> !isAfter(at, earlier)).toList();
         var candidates = before.isEmpty() ? usable : before;
@@ -81,13 +84,15 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
             var timeline = timelines.get(i);
             var image = timeline.newest(any -> !any.at().time().isAfter(time));
             if (image.isPresent()) {
-                var route = Route.from(timeline, image.get(), moment, end -> end.time().isAfter(time));
+                var route = Route.from(
+                        timeline, image.get(), moment, end -> end.time().isAfter(time));
                 // After the end of a timeline, its state holds until the cluster has gone on in another one.
                 boolean stayed = route.isComplete()
                         && timelines.subList(i + 1, timelines.size()).stream()
                                 .map(Contents::name)
                                 .noneMatch(later -> !later.begun().isAfter(time) || continues(later, timeline));
-                return Optional.of(route).filter(any -> stayed || !route.end().time().isBefore(time));
+                return Optional.of(route)
+                        .filter(any -> stayed || !route.end().time().isBefore(time));
             }
         }
         return Optional.empty();
@@ -125,8 +130,10 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     private String refusal(Moment moment) {
         var text = new StringBuilder("the backup cannot reach " + text(moment));
         var concerned = moment instanceof Moment.Latest ? latest().stream() : timelines.stream();
-        var problems =
-                concerned.flatMap(each -> each.describe().problems().stream()).limit(3).toList();
+        var problems = concerned
+                .flatMap(each -> each.describe().problems().stream())
+                .limit(3)
+                .toList();
         if (!problems.isEmpty()) {
             text.append(": ").append(String.join("; ", problems));
         }
@@ -161,7 +168,9 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
 
     private String advice(Contents timeline, Position position) {
         var flags = "--to " + position.time();
-        var named = offersTimeline && 1 < timelines.size() ? " --timeline " + timeline.name().id() : "";
+        var named = offersTimeline && 1 < timelines.size()
+                ? " --timeline " + timeline.name().id()
+                : "";
         return position.text() + " (" + flags + named + ")";
     }
 

@@ -28,8 +28,8 @@ final class PlannerTest {
         var timelines = List.of(timelineWithImageAt(5), timelineWithImageAt(9));
         var moment = new Moment.Revision(2);
 
-        assertThat(new Planner(timelines, true).nearest(moment)).contains("(--to-revision 5 --timeline ");
+        assertThat(new Planner(timelines, true).nearest(moment)).contains("(--to 1970-01-01T00:00:05Z --timeline ");
         assertThat(new Planner(timelines, false).without("other").nearest(moment))
-                .endsWith("(--to-revision 5)");
+                .endsWith("(--to 1970-01-01T00:00:05Z)");
     }
 }

@@ -135,7 +135,8 @@ public final class UndoVerb {
         }
         // A time may mean another revision later, or at another member.
         var again = "run the command again with --to-revision " + old.revision();
-        try (var plan = SavedPlan.of(steps.peek(report::planned).filter(Step::writes).map(Step::difference))) {
+        try (var plan =
+                SavedPlan.of(steps.peek(report::planned).filter(Step::writes).map(Step::difference))) {
             report.endOfPlan();
             if (0 < report.writes()) {
                 confirm();
@@ -180,8 +181,8 @@ public final class UndoVerb {
             throw stopped(failure.text(), again);
         }
         report.say("Undone: " + Texts.keys(report.count(Outcome.DONE)) + ".");
-        before.ifPresent(revision -> report.say("To take this back, undo with --to-revision " + revision
-                + "; later changes of others go back too."));
+        before.ifPresent(revision -> report.say(
+                "To take this back, undo with --to-revision " + revision + "; later changes of others go back too."));
     }
 
     /** The transaction that was on its way may have been written too. */

@@ -164,8 +164,8 @@ final class UndoWriter {
         boolean tooLarge = refusal.code() == ErrorCode.REQUEST_TOO_LARGE
                 || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
         // Without a lease, the reason is the prefix, and the other keys would fail too.
-        boolean leaseDenied = refusal.code() == ErrorCode.PERMISSION_DENIED
-                && steps.stream().anyMatch(step -> step.lease() != 0);
+        boolean leaseDenied =
+                refusal.code() == ErrorCode.PERMISSION_DENIED && steps.stream().anyMatch(step -> step.lease() != 0);
         if (refusal.code() == ErrorCode.LEASE_NOT_FOUND) {
             var again = withLivingLeases(steps);
             if (again.equals(steps)) {
