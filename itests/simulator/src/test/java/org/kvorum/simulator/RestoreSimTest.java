@@ -72,6 +72,9 @@ final class RestoreSimTest {
         cluster.target().setFaulty(true);
         start(first, second, third);
         cluster.runFor(LONG);
+        cluster.target().setFaulty(false);
+        // The pause after a failure may still last.
+        cluster.runFor(LONG);
         awaitRestored("account");
     }
 
