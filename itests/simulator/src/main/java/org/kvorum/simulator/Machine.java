@@ -599,7 +599,8 @@ final class Machine {
                 metrics,
                 StorageEngines.of(bbolt, memory),
                 () -> null,
-                new PartList(List.of(environment, run.sabotage.on(new Backups()), run.target.seenBy(this))));
+                new PartList(List.of(
+                        environment, Restores.checked(run, run.sabotage.on(new Backups())), run.target.seenBy(this))));
         return run.sabotage.on(parts, name);
     }
 

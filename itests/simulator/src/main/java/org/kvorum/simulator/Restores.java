@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import static org.kvorum.simulator.Interception.wrap;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.Moment;
@@ -19,6 +23,9 @@ import org.kvorum.api.member.BackupStatus;
 import org.kvorum.checker.history.History;
 import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Response;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 
 /**
  * Restores random moments from the backup while the cluster works. Each state goes into the history, so the checker
@@ -51,6 +58,27 @@ final class Restores {
         this.run = run;
         this.dice = world.dice("restores");
         this.trueClocks = run.scenario.get(Scenario.CLOCK_DRIFT) == 0 && !run.scenario.has(Fault.CLOCK_JUMP);
+    }
+
+    /** Returns backups that check that every command has the time of its proposal, whoever has made it. */
+    static BackupFactory checked(Run run, BackupFactory backups) {
+        return wrap(BackupFactory.class, backups, (name, given, open) -> {
+            var opened = open.with(given);
+            return opened instanceof Backup backup
+                    ? wrap(Backup.class, backup, (method, arguments, call) -> {
+                        if (method.equals("applied") && arguments[0] instanceof Entry entry && lacksTime(entry)) {
+                            run.violation("backup", "an entry has no time: " + Envelope.decode(entry.data()));
+                        }
+                        return call.with(arguments);
+                    })
+                    : opened;
+        });
+    }
+
+    private static boolean lacksTime(Entry entry) {
+        return entry.type() == EntryType.NORMAL
+                && !entry.data().isEmpty()
+                && Envelope.proposedMillis(entry.data()) == 0;
     }
 
     void start() {

@@ -33,6 +33,7 @@ import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.wal.DamagedLogException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.ConfChange;
@@ -214,7 +215,12 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     public CompletionStage<Void> proposeStart(MemberInfo through, long clusterId, long id) {
         var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
         long requestId = new RequestIds(id, parts.environment().clock()).next();
-        return propose(through, clusterId, Entry.normal(0, 0, new Envelope(requestId, "", 0, attributes).encode()));
+        // In a backup, an entry without a time could make the writes after it count as later than they were.
+        long millis = options.get(Setting.BACKUP_TO).isEmpty()
+                ? 0
+                : parts.environment().clock().millis();
+        var data = new Envelope(requestId, "", 0, attributes).encode(millis, Bytes.EMPTY);
+        return propose(through, clusterId, Entry.normal(0, 0, data));
     }
 
     /**
