@@ -30,7 +30,10 @@ public record LogRecord(Entry entry, long revision, long millis) {
         long millis = in.getLong();
         int start = in.position();
         in.position(start + length);
-        return new LogRecord(new Entry(term, index, type, Bytes.wrap(in.array(), start, length)), revision, millis);
+        return new LogRecord(
+                new Entry(term, index, type, Bytes.wrap(in.array(), in.arrayOffset() + start, length)),
+                revision,
+                millis);
     }
 
     public void writeTo(ByteBuffer out) {
