@@ -61,7 +61,7 @@ public final class Alarms {
         return List.copyOf(found);
     }
 
-    /** Returns the active alarms of the kind, all of them for {@link #NONE}. */
+    /** Returns the active alarms of the kind, all of them for {@link AlarmRequest#NONE}. */
     public List<AlarmRequest> list(int kind) {
         return kind == AlarmRequest.NONE
                 ? active
