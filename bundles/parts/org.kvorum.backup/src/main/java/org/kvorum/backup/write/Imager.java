@@ -53,8 +53,8 @@ final class Imager {
     /** Writes an image, and then applies the retention. One call at a time. */
     CompletableFuture<Void> take(TimelineName timeline, String reason) {
         var store = context.member().keys().store();
-        var taken = new AtomicReference<Optional<Taken>>(Optional.empty());
-        Runnable note = () -> taken.set(context.backlog()
+        var taken = new CompletableFuture<Optional<Taken>>();
+        Runnable note = () -> taken.complete(context.backlog()
                 .tip(context.member().status().appliedIndex())
                 .map(tip -> new Taken(
                         new Position(tip.index(), store.revision(), tip.time()),
@@ -69,7 +69,7 @@ final class Imager {
                 try {
                     catalog.requireOpen();
                     var state =
-                            taken.get().orElseThrow(() -> new IOException("the member has just received a snapshot"));
+                            taken.join().orElseThrow(() -> new IOException("the member has just received a snapshot"));
                     write(timeline, image, state, reason);
                 } finally {
                     release();
