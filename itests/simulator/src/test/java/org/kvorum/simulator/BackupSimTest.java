@@ -244,7 +244,7 @@ final class BackupSimTest {
                 .hasMessageContaining(kind)
                 .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
         assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
-        var advice = catchThrowable(() -> restore(LATEST)).getMessage().replaceAll(".*\\(--to (.*)\\)", "$1");
+        var advice = String.valueOf(catchThrowable(() -> restore(LATEST))).replaceAll(".*\\(--to (.*)\\)", "$1");
         assertThat(revisionOf(new Moment.Time(Instant.parse(advice)))).isEqualTo(good);
     }
 

@@ -5,12 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Backup;
@@ -51,8 +49,7 @@ public final class MemberReader implements AutoCloseable {
     private final Repository repository;
     private final Path folder;
     private final EventLoop loop;
-    private final Set<CompletableFuture<?>> waiting =
-            Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
+    private final Queue<CompletableFuture<?>> waiting = new ConcurrentLinkedQueue<>();
     private volatile boolean closed;
 
     /** Loop only. */
@@ -164,8 +161,8 @@ public final class MemberReader implements AutoCloseable {
 
     private <T> CompletableFuture<T> run(Predicate<Past> usesCopy, Callable<T> job) {
         var result = new CompletableFuture<T>();
+        waiting.removeIf(CompletableFuture::isDone);
         waiting.add(result);
-        var unused = result.whenComplete((value, failure) -> waiting.remove(result));
         if (closed || WAITING_MAX < waiting.size()) {
             result.completeExceptionally(new BackupException(
                     closed ? "the member stops" : "too many requests wait for the backup; try again later"));
@@ -196,7 +193,7 @@ public final class MemberReader implements AutoCloseable {
     public void close() {
         closed = true;
         repository.close();
-        List.copyOf(waiting).forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
+        waiting.forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
         loop.execute(this::forget);
         loop.close();
     }
