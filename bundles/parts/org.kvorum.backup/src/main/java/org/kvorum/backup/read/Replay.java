@@ -53,7 +53,6 @@ final class Replay implements Closeable {
         try (var out = disk.openForWriting(file)) {
             out.truncate(0);
             Images.read(means.catalog(), image, means.keys(), out::write, count -> advance("image", count));
-            out.sync();
         }
         advance("index", 0);
         var opened = means.tools().open(file);
