@@ -24,7 +24,7 @@ class SnippetsTest {
             ROOT.resolve("bundles/member/org.kvorum.local/src/test/java"),
             ROOT.resolve("itests/client/src/test/java"),
             ROOT.resolve("bundles/edge/org.kvorum.metrics/src/test/java"),
-            ROOT.resolve("itests/osgi/src/test/java/org/kvorum/itests/osgi/brought"),
+            ROOT.resolve("itests/osgi/src/test/java"),
             ROOT.resolve("examples/storage-engine/src"),
             Path.of("src/test/resources"));
 
