@@ -312,6 +312,22 @@ final class BackupSimTest {
     }
 
     @Test
+    void writesBeforeTheFirstAnswerOfTheTargetCanBeRestored() throws IOException {
+        cluster.machines().forEach(machine -> {
+            cluster.kill(machine);
+            machine.setFiles(Map.of());
+        });
+        cluster.target().objects().clear();
+        cluster.target().goAway("", Duration.ofSeconds(8));
+        cluster.machines().forEach(machine -> assertThat(machine.start()).isEmpty());
+        cluster.await(() -> cluster.members().size() == 3);
+        long first = put("a");
+        put("b");
+        pass(20);
+        assertThat(revisionOf(new Moment.Revision(first))).isEqualTo(first);
+    }
+
+    @Test
     void memberBeginsAgainInATargetThatWasEmptied() throws IOException {
         long revision = putAndWait("a");
         cluster.target().objects().clear();

@@ -4,12 +4,12 @@ package org.kvorum.backup.write;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.Position;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
@@ -30,19 +30,22 @@ import org.slf4j.LoggerFactory;
 final class Imager {
     private static final Logger LOG = LoggerFactory.getLogger(Imager.class);
 
+    /** A defragmentation waits for a view only a little longer. */
+    private static final Duration EARLY_KEPT = Duration.ofSeconds(20);
+
     private final Context context;
     private final Catalog catalog;
     private final EventLoop loop;
 
-    /** The image that waits for the loop, or is being written. Whoever takes it from here closes it. */
-    private final AtomicReference<@Nullable SnapshotImage> open = new AtomicReference<>();
+    /** The capture that waits for the loop, or is being written. */
+    private final AtomicReference<@Nullable Capture> open = new AtomicReference<>();
+
+    /** The state before the first write of a client. Whoever takes it from here closes it. */
+    private final AtomicReference<@Nullable Capture> early = new AtomicReference<>();
 
     private volatile boolean closed;
     private boolean mayDelete = true;
     private Cancellable retry = () -> {};
-
-    /** The state of the member when its image was made. */
-    private record Taken(Position at, long compactRevision, boolean hasKeys) {}
 
     Imager(Context context, Catalog catalog, EventLoop loop) {
         this.context = context;
@@ -50,39 +53,53 @@ final class Imager {
         this.loop = loop;
     }
 
-    /** Writes an image, and then applies the retention. One call at a time. */
-    CompletableFuture<Void> take(TimelineName timeline, String reason) {
-        var store = context.member().keys().store();
-        var taken = new CompletableFuture<Optional<Taken>>();
-        Runnable note = () -> taken.complete(context.backlog()
-                .tip(context.member().status().appliedIndex())
-                .map(tip -> new Taken(
-                        new Position(tip.index(), store.revision(), tip.time()),
-                        store.compactRevision(),
-                        store.keys() > 0)));
-        return context.source().image(note).thenCompose(image -> {
-            open.set(image);
-            if (closed) {
-                release();
-            }
-            return onLoop(() -> {
-                try {
-                    catalog.requireOpen();
-                    var state =
-                            taken.join().orElseThrow(() -> new IOException("the member has just received a snapshot"));
-                    write(timeline, image, state, reason);
-                } finally {
-                    release();
-                }
-                loop.execute(() -> retain(timeline));
-            });
-        });
+    /**
+     * Keeps the present state for the first image of a timeline. The target may need seconds for its first answer, and
+     * the writes meanwhile could otherwise not be restored one by one.
+     */
+    void captureEarly() {
+        early.set(new Capture(context));
+        loop.schedule(EARLY_KEPT, this::dropEarly);
+        if (closed) {
+            dropEarly();
+        }
     }
 
-    private void write(TimelineName timeline, SnapshotImage image, Taken state, String reason) throws IOException {
+    /** Returns the last index of the early state; 0 if there is none. */
+    long earlyIndex() {
+        return Optional.ofNullable(early.get())
+                .flatMap(Capture::state)
+                .map(state -> state.at().index())
+                .orElse(0L);
+    }
+
+    void dropEarly() {
+        release(early);
+    }
+
+    /** Writes an image, and then applies the retention. One call at a time. */
+    CompletableFuture<Void> take(TimelineName timeline, String reason) {
+        var capture = Objects.requireNonNullElseGet(early.getAndSet(null), () -> new Capture(context));
+        open.set(capture);
+        return capture.image()
+                .thenCompose(image -> onLoop(() -> {
+                    try {
+                        catalog.requireOpen();
+                        var state = capture.state()
+                                .orElseThrow(() -> new IOException("the member has just received a snapshot"));
+                        write(timeline, image, state, reason);
+                    } finally {
+                        release(open);
+                    }
+                    loop.execute(() -> retain(timeline));
+                }));
+    }
+
+    private void write(TimelineName timeline, SnapshotImage image, Capture.State state, String reason)
+            throws IOException {
         long start = context.nanos();
         var name = new ImageName(
-                state.at,
+                state.at(),
                 context.now(),
                 hash(state),
                 image.sizeBytes(),
@@ -93,7 +110,7 @@ final class Imager {
         context.written().add((double) size, "image");
         LOG.atInfo()
                 .addKeyValue("image", name.in(timeline))
-                .addKeyValue("revision", state.at.revision())
+                .addKeyValue("revision", state.at().revision())
                 .addKeyValue("size", HumanSize.of(size))
                 .addKeyValue("took", GoDuration.format(Duration.ofNanos(context.nanos() - start)))
                 .addKeyValue("reason", reason)
@@ -101,17 +118,17 @@ final class Imager {
     }
 
     /** Returns the HashKV that the image must have; empty if a compaction has changed it meanwhile. */
-    private OptionalInt hash(Taken state) {
+    private OptionalInt hash(Capture.State state) {
         var store = context.member().keys().store();
-        long revision = state.at.revision();
-        if (!state.hasKeys && state.compactRevision > 0) {
+        long revision = state.at().revision();
+        if (!state.hasKeys() && state.compactRevision() > 0) {
             // Without keys, etcd's hash depends on how far the compaction has come.
             return OptionalInt.empty();
         }
         // For the revision of a compaction, the store answers with the hash from before it.
-        return store.hashKv(revision == state.compactRevision ? 0 : revision) instanceof KvHash.Value value
+        return store.hashKv(revision == state.compactRevision() ? 0 : revision) instanceof KvHash.Value value
                         && value.hashRevision() == revision
-                        && value.compactRevision() == state.compactRevision
+                        && value.compactRevision() == state.compactRevision()
                 ? OptionalInt.of(value.hash())
                 : OptionalInt.empty();
     }
@@ -163,10 +180,10 @@ final class Imager {
         return done;
     }
 
-    private void release() {
-        var image = open.getAndSet(null);
-        if (image != null) {
-            image.close();
+    private static void release(AtomicReference<@Nullable Capture> place) {
+        var capture = place.getAndSet(null);
+        if (capture != null) {
+            capture.close();
         }
     }
 
@@ -179,6 +196,7 @@ final class Imager {
     /** Waits for the loop, after {@link #abort}. */
     void close() {
         loop.close();
-        release();
+        release(open);
+        dropEarly();
     }
 }

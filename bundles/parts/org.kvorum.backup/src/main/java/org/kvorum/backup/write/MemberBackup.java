@@ -101,7 +101,7 @@ public final class MemberBackup implements Backup {
         var shipper = new Shipper(context, logs, logLoop, imager, reader);
         running.set(new Running(shipper, imager, reader, logLoop, imageLoop));
         measure();
-        logLoop.execute(shipper::tick);
+        shipper.start();
     }
 
     private EventLoop newLoop(String name) {

@@ -201,8 +201,8 @@ final class OwnTimeline {
         context.backlog().saved(0);
     }
 
-    /** Begins a timeline, with the last entry of this member; its first image has all before. */
-    void begin() throws IOException {
+    /** Begins a timeline with an entry of the backlog that is not empty. Its first image must have all before. */
+    void begin(long firstIndex) throws IOException {
         var from = Objects.requireNonNull(ancestry);
         var parent = all.stream().anyMatch(timeline -> timeline.id().equals(from.parent())) ? from.parent() : "";
         var origin = parent.isEmpty() ? Timeline.Origin.NEW : from.origin();
@@ -227,7 +227,7 @@ final class OwnTimeline {
         if (origin == Timeline.Origin.CONTINUED) {
             context.problems().gap("this member no longer has the entries after the end of the timeline " + parent);
         }
-        enter(timeline, new Anchor(context.backlog().tipIndex() - 1, 0, 0), "beginning a new timeline of the backup");
+        enter(timeline, new Anchor(firstIndex - 1, 0, 0), "beginning a new timeline of the backup");
     }
 
     private void enter(TimelineName timeline, Anchor last, String message) throws IOException {

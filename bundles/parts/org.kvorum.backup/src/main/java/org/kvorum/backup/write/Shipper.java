@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Setting;
+import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
@@ -23,6 +26,7 @@ final class Shipper {
     private final Catalog catalog;
     private final EventLoop loop;
     private final OwnTimeline timeline;
+    private final Imager imager;
     private final Upkeep upkeep;
     private final long intervalNanos;
     private final long tickNanos;
@@ -48,6 +52,7 @@ final class Shipper {
         this.catalog = catalog;
         this.loop = loop;
         this.timeline = new OwnTimeline(context, catalog);
+        this.imager = imager;
         this.upkeep = new Upkeep(context, loop, imager, reader, () -> mustLook = true);
         this.intervalNanos = context.options().logInterval().toNanos();
         this.tickNanos = Math.min(intervalNanos / 10, TICK_NANOS_MAX);
@@ -63,7 +68,31 @@ final class Shipper {
         return timeline.recent();
     }
 
-    void tick() {
+    /** Begins the work; any thread. Blocks to read one small file. */
+    void start() {
+        if (expectsNewTimeline()) {
+            var unused = context.member().joined().thenRun(() -> {
+                if (timeline.recent().isEmpty()) {
+                    imager.captureEarly();
+                }
+            });
+        }
+        loop.execute(this::tick);
+    }
+
+    private boolean expectsNewTimeline() {
+        try {
+            return context.settings().get(Setting.FORCE_NEW_CLUSTER)
+                    || Ancestry.read(context.environment().disk(), context.settings())
+                                    .origin()
+                            != Timeline.Origin.CONTINUED;
+        } catch (IOException e) {
+            context.problems().failed(Step.LOG, "read the file of its timeline", e);
+            return true;
+        }
+    }
+
+    private void tick() {
         boolean shipped = 0 <= context.nanos() - retryNanos && step(false);
         loop.schedule(shipped ? Duration.ZERO : Duration.ofNanos(tickNanos), this::tick);
     }
@@ -118,7 +147,11 @@ final class Shipper {
 
     private void look() throws IOException {
         boolean thorough = context.options().checkNanos() <= context.nanos() - checkedNanos;
+        var before = timeline.recent().map(Contents::name);
         var others = timeline.look(thorough);
+        if (!timeline.recent().map(Contents::name).equals(before)) {
+            imager.dropEarly();
+        }
         mustLook = false;
         wrote = false;
         lookedNanos = context.nanos();
@@ -156,7 +189,12 @@ final class Shipper {
                 mustLook = true;
                 return false;
             }
-            timeline.begin();
+            long early = imager.earlyIndex();
+            boolean fromEarly = backlog.firstIndex() <= early;
+            if (!fromEarly) {
+                imager.dropEarly();
+            }
+            timeline.begin(fromEarly ? early : backlog.tipIndex());
         } else if (!last && !isDue(backlog)) {
             return false;
         }
