@@ -7,6 +7,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Plan;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
@@ -24,9 +25,6 @@ import org.kvorum.text.Moments;
 
 /** {@code restore}: any moment of a continuous backup. */
 final class RestoreVerb {
-    /** More than a cluster can have written after its last backup; the number that etcd recommends. */
-    private static final long REVISION_MARGIN = 1_000_000_000;
-
     private RestoreVerb() {}
 
     static Command command() {
@@ -116,7 +114,7 @@ final class RestoreVerb {
         long lowest = plan.moment() instanceof Moment.Revision wanted
                 ? wanted.revision()
                 : plan.image().at().revision();
-        return Math.max(0, plan.lastRevision() - lowest) + REVISION_MARGIN;
+        return Math.max(0, plan.lastRevision() - lowest) + BackupRepository.REVISION_MARGIN;
     }
 
     private static List<String> describe(Plan plan, long bump) {

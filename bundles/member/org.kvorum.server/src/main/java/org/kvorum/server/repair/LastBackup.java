@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class LastBackup {
     private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 
-    /** Clients may have seen later revisions than the backup has. */
-    private static final long REVISION_MARGIN = 1_000_000_000;
-
     private final Parts parts;
     private final ServerSettings options;
     private final DamagedFiles files;
@@ -76,7 +73,7 @@ public final class LastBackup {
         try (var repository = read(others)) {
             var plan = repository.plan(new Moment.Latest(), "");
             plan.notes().forEach(note -> LOG.atWarn().addKeyValue("note", note).log("restoring the latest backup"));
-            long bump = plan.lastRevision() - plan.end().revision() + REVISION_MARGIN;
+            long bump = plan.lastRevision() - plan.end().revision() + BackupRepository.REVISION_MARGIN;
             files.locked(this::setEmptyStoreAside);
             return files.locked(() -> repository.restore(plan, alone(), bump, progress));
         } catch (IOException e) {

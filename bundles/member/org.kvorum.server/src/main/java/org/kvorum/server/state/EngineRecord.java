@@ -41,6 +41,7 @@ public final class EngineRecord {
     private static final String FOUNDED_BY_ETCD = "etcd";
 
     private static final String IN_MAKING = FILE + ".tmp";
+    private static final int BYTES_MAX = 1024;
 
     private final Disk disk;
     private final Path directory;
@@ -131,7 +132,7 @@ public final class EngineRecord {
     }
 
     private String[] words() throws IOException {
-        return SmallFiles.read(disk, path()).strip().split("\\s+", 2);
+        return SmallFiles.read(disk, path(), BYTES_MAX).strip().split("\\s+", 2);
     }
 
     /**
@@ -185,7 +186,8 @@ public final class EngineRecord {
         for (var name : disk.list(directory)) {
             var marker = directory.resolve(name).resolve(StoreDirectory.MARKER);
             if (disk.exists(marker)) {
-                marked.put(name, SmallFiles.read(disk, marker).strip().split(" ", 2)[0]);
+                marked.put(
+                        name, SmallFiles.read(disk, marker, BYTES_MAX).strip().split(" ", 2)[0]);
             }
         }
         return marked;

@@ -40,7 +40,7 @@ final class Imager {
     /** The capture that waits for the loop, or is being written. */
     private final AtomicReference<@Nullable Capture> open = new AtomicReference<>();
 
-    /** The state before the first write of a client. Whoever takes it from here closes it. */
+    /** The state before the first write of a client. The method that removes it must close it. */
     private final AtomicReference<@Nullable Capture> early = new AtomicReference<>();
 
     private volatile boolean closed;

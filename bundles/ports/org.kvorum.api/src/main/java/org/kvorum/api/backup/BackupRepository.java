@@ -16,6 +16,12 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface BackupRepository extends AutoCloseable {
+    /**
+     * How far a restored cluster begins above {@link Plan#lastRevision} by default, because clients may have seen later
+     * revisions than the backup has. etcd recommends this number.
+     */
+    long REVISION_MARGIN = 1_000_000_000;
+
     /** Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key. */
     List<Timeline> timelines() throws IOException;
 

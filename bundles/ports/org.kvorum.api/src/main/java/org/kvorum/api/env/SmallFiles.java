@@ -14,8 +14,13 @@ public final class SmallFiles {
 
     /** Returns the first MiB of a file, as UTF-8. */
     public static String read(Disk disk, Path path) throws IOException {
+        return read(disk, path, BYTES_MAX);
+    }
+
+    /** Returns at most this many bytes from the beginning of a file, as UTF-8. */
+    public static String read(Disk disk, Path path, int bytesMax) throws IOException {
         try (var file = disk.openForReading(path)) {
-            var content = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
+            var content = ByteBuffer.allocate((int) Math.min(file.size(), bytesMax));
             while (content.hasRemaining()) {
                 if (file.read(content, content.position()) < 0) {
                     break;

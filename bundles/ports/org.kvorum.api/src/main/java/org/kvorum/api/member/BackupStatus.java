@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one member knows of the continuous backup.
+ * The state of the continuous backup, as one member sees it.
  *
  * @param target the URL of {@code --backup-to}; empty if this member has no backup
  * @param timeline the id of its timeline; empty until it has found or begun one
