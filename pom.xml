@@ -78,7 +78,6 @@
     <zstd.version>1.6.0-1</zstd.version>
     <jagged.version>1.0.0</jagged.version>
     <aws.version>2.59.7</aws.version>
-    <mvstore.version>2.4.240</mvstore.version>
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin.logging.version>1.7.9</kotlin.logging.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -288,11 +287,6 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${aws.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.h2database</groupId>
-        <artifactId>h2-mvstore</artifactId>
-        <version>${mvstore.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.xodus</groupId>

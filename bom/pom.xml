@@ -286,11 +286,6 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
-        <artifactId>org.kvorum.storage.mvstore</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.storage.xodus</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -70,11 +70,6 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.storage.mvstore</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.discovery.dns</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -106,11 +106,6 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.storage.mvstore</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.storage.memory</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -112,11 +112,6 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.storage.mvstore</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.framework</artifactId>
       <scope>provided</scope>

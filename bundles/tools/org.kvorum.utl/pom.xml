@@ -53,11 +53,6 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.storage.mvstore</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.backup</artifactId>
       <scope>test</scope>
     </dependency>

@@ -37,7 +37,6 @@
     <bundle>mvn:org.kvorum/org.kvorum.storage/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.bbolt/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.memory/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.storage.mvstore/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.xodus/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.text/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.tls/${project.version}</bundle>
@@ -99,7 +98,6 @@
     <feature>scr</feature>
     <!-- All except those that Karaf already has; the same command updates them. -->
     <bundle dependency="true">mvn:com.google.code.gson/gson/2.14.0</bundle>
-    <bundle dependency="true">mvn:com.h2database/h2-mvstore/2.4.240</bundle>
     <bundle dependency="true">mvn:io.netty/netty-buffer/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-base/4.2.22.Final</bundle>
     <bundle dependency="true">mvn:io.netty/netty-codec-compression/4.2.22.Final</bundle>

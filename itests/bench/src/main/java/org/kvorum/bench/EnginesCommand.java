@@ -38,7 +38,7 @@ final class EnginesCommand implements Callable<Integer> {
             names = "--engines",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "bbolt,xodus,mvstore,memory",
+            defaultValue = "bbolt,xodus,memory",
             description = "Engines of the distribution, or class names from --classpath. Default: ${DEFAULT-VALUE}")
     private List<String> engines = List.of();
 

@@ -40,7 +40,7 @@ class StoppedMemberTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bbolt", "xodus", "mvstore", "memory"})
+    @ValueSource(strings = {"bbolt", "xodus", "memory"})
     void everyCommandWorksWithEveryEngine(String engine) {
         fill(engine);
         var hash = succeeds("hashkv", data());

@@ -16,7 +16,6 @@ final class EngineProcess {
      */
     static final Map<String, String> KNOWN = Map.of(
             "xodus", "org.kvorum.storage.xodus.XodusEngine",
-            "mvstore", "org.kvorum.storage.mvstore.MvEngine",
             "bbolt", "org.kvorum.storage.bbolt.BboltEngine",
             "memory", "org.kvorum.storage.memory.MemoryEngine");
 

@@ -40,8 +40,8 @@ final class EngineRecordTest {
         StoreDirectory.claim(member().resolve("xodus"), "xodus", 1);
         record().write("memory");
         assertThat(engine("xodus")).isEqualTo("memory");
-        record().write("mvstore");
-        assertThat(engine("xodus")).isEqualTo("mvstore");
+        record().write("journal");
+        assertThat(engine("xodus")).isEqualTo("journal");
         assertThat(member()).isDirectoryNotContaining("glob:**.tmp");
     }
 
@@ -49,8 +49,8 @@ final class EngineRecordTest {
     void withoutARecordTheOnlyStoreOverridesTheFlag() throws IOException {
         StoreDirectory.claim(member().resolve("xodus-0000000000000007"), "xodus", 1);
         assertThat(engine("memory")).isEqualTo("xodus");
-        StoreDirectory.claim(member().resolve("mvstore"), "mvstore", 3);
-        assertThat(engine("mvstore")).isEqualTo("mvstore");
+        StoreDirectory.claim(member().resolve("journal"), "journal", 3);
+        assertThat(engine("journal")).isEqualTo("journal");
     }
 
     @Test
@@ -75,12 +75,12 @@ final class EngineRecordTest {
     void recognizesStoresOfOtherEnginesByNameOrMark() throws IOException {
         record().write("xodus");
         StoreDirectory.claim(member().resolve("xodus-0000000000000007"), "xodus", 1);
-        StoreDirectory.claim(member().resolve("mvstore"), "mvstore", 1);
+        StoreDirectory.claim(member().resolve("journal"), "journal", 1);
         for (var name : List.of("wal", "snap", "plain", "plain-0000000000000abc", "plain-abc", "mine")) {
             Files.createDirectories(member().resolve(name));
         }
         assertThat(record().directoriesOfOthers("xodus", List.of("memory", "plain", "xodus")))
-                .containsExactly("mvstore", "plain", "plain-0000000000000abc");
+                .containsExactly("journal", "plain", "plain-0000000000000abc");
     }
 
     private Path member() {

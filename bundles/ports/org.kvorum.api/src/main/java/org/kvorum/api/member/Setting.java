@@ -417,7 +417,7 @@ public final class Setting<T> {
             KVORUM,
             "storage-engine",
             "bbolt",
-            "Storage engine for new data: bbolt, xodus, mvstore, memory or one of a plugin.");
+            "Storage engine for new data: bbolt, xodus, memory, or one of a plugin, such as rocksdb.");
     public static final Setting<Duration> SCRUB_INTERVAL = duration(
             KVORUM,
             "scrub-interval",
