@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the records of compacted revisions, one compaction after the other, in slices on the background loop. Reads
- * the published index to learn which records to keep; no other thread waits for it.
+ * the published index to learn which records to keep; no other thread waits for it. It pauses between the slices
+ * ({@link CompactionPace}), but only for the configured interval while the next compaction waits.
  *
  * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to
  * tell which records to keep.
@@ -140,6 +141,11 @@ final class Compactor {
         private final long startNanos = series.now();
         private Bytes from = Bytes.EMPTY;
 
+        /** The time and the revision at the end of the last slice. */
+        private long lastNanos = startNanos;
+
+        private long lastRevision = published.get().revision();
+
         Pass(Job job) {
             this.job = job;
             this.hasher = new RecordHasher(
@@ -163,13 +169,26 @@ final class Compactor {
                     var entry = root.find(RecordCodec.key(value));
                     boolean stays = entry != null && stays(entry, change);
                     if (!stays) {
-                        batch.delete(Bucket.KEY, key.compact());
+                        batch.deleteExisting(Bucket.KEY, key.compact(), value.length());
                     }
                     hasher.add(change, key, value, () -> stays);
                     from = RevisionKey.encode(change.main(), change.sub() + 1, false);
                 }
             }
             return looked == options.compactionBatchLimit();
+        }
+
+        /** Returns the pause after a full slice that has begun at this time. */
+        Duration pause(long sliceNanos) {
+            long now = series.now();
+            long revision = published.get().revision();
+            var slice = new CompactionPace.Slice(
+                    options.compactionBatchLimit(), now - sliceNanos, revision - lastRevision, now - lastNanos);
+            lastNanos = now;
+            lastRevision = revision;
+            var interval = options.compactionSleepInterval();
+            boolean nextWaits = unfinished.get() > 1;
+            return nextWaits ? interval : CompactionPace.pause(slice, interval);
         }
 
         /**
@@ -215,7 +234,8 @@ final class Compactor {
             var unusedWrite = backend.writeBehind(batch);
         }
         failPoints.reach(FailPoint.COMPACT_AFTER_COMMIT_BATCH);
-        Runnable next = () -> loop.schedule(options.compactionSleepInterval(), () -> slice(pass, number + 1));
+        var pause = pass.pause(start);
+        Runnable next = () -> loop.schedule(pause, () -> slice(pass, number + 1));
         if (number % SLICES_AHEAD == 0) {
             var unused = backend.commit().whenComplete((done, failure) -> {
                 if (failure == null) {

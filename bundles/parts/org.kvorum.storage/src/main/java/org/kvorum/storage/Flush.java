@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
@@ -31,8 +32,13 @@ final class Flush {
             var behind = new Buffer(buffer.writes());
             for (var writes : buffer.behind()) {
                 for (var write : writes.writes()) {
-                    var value = write.value();
-                    behind.write(write.bucket(), write.key(), value == null ? BucketBuffer.DELETED : value);
+                    var value = Objects.requireNonNullElse(write.value(), BucketBuffer.DELETED);
+                    if (write.oldValueBytes() < 0) {
+                        behind.write(write.bucket(), write.key(), value);
+                    } else {
+                        long known = Accounts.recordBytes(write.key().length(), write.oldValueBytes());
+                        flush.add(write.bucket(), write.key(), value, (bucket, key) -> known);
+                    }
                 }
             }
             flush.add(behind, (bucket, key) -> {

@@ -392,6 +392,22 @@ final class BufferedBackendTest {
     }
 
     @Test
+    void deleteOfAnExistingRecordCountsTheSizeThatItsCallerHasRead() {
+        for (int i = 0; i < 8; i++) {
+            backend.put(Bucket.KEY, key(i), Bytes.wrap(new byte[4140]));
+        }
+        long inUse = backend.sizeInUseBytes();
+        var deleted = backend.writeBehind(new WriteBatch().deleteExisting(Bucket.KEY, key(1), 4140));
+        commit();
+        assertThat(deleted).isCompleted();
+        assertThat(stored(1)).isNull();
+        assertThat(backend.sizeInUseBytes()).isEqualTo(inUse - 4096);
+        // a start counts the records, and refuses counters that differ
+        reopen();
+        assertThat(backend.sizeInUseBytes()).isEqualTo(inUse - 4096);
+    }
+
+    @Test
     void whatIsWrittenDuringDefragmentationIsKept() {
         var defragmented = backend.defragment();
         var next = new AtomicInteger();

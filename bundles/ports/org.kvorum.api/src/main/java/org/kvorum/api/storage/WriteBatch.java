@@ -14,8 +14,14 @@ public final class WriteBatch {
      * @param bucket the bucket
      * @param key the key of the record
      * @param value the new value; {@code null} deletes the record, if it exists
+     * @param oldValueBytes the length of the value that is deleted; negative if it is not known
      */
-    public record Write(Bucket bucket, Bytes key, @Nullable Bytes value) {}
+    public record Write(Bucket bucket, Bytes key, @Nullable Bytes value, int oldValueBytes) {
+        /** Creates a write that knows nothing of the old record. */
+        public Write(Bucket bucket, Bytes key, @Nullable Bytes value) {
+            this(bucket, key, value, -1);
+        }
+    }
 
     private final List<Write> writes = new ArrayList<>();
 
@@ -28,6 +34,15 @@ public final class WriteBatch {
     /** Adds a delete. */
     public WriteBatch delete(Bucket bucket, Bytes key) {
         writes.add(new Write(bucket, key, null));
+        return this;
+    }
+
+    /**
+     * Adds the delete of a record that the caller has read, so that a {@link Backend} need not read it again to count
+     * its size. The record must exist, and nothing else may change it until the batch is committed.
+     */
+    public WriteBatch deleteExisting(Bucket bucket, Bytes key, int valueBytes) {
+        writes.add(new Write(bucket, key, null, valueBytes));
         return this;
     }
 

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.mvcc;
+
+import java.time.Duration;
+
+/**
+ * Decides how long a compaction pauses between two slices. Beside many writes it takes a small share of the time, but
+ * it stays faster than the writes. On an idle member, it only pauses for the configured interval.
+ */
+final class CompactionPace {
+    /**
+     * Beside many writes, a pause is this many times as long as its slice. The engine needs about as long for the
+     * deletions as the slice to find them, so a compaction takes a tenth of one processor.
+     */
+    private static final int PAUSE_FACTOR = 20;
+
+    /** Fewer writes leave most of the machine idle, and the pause gets shorter with them. */
+    private static final double MANY_WRITES_PER_SECOND = 1000;
+
+    /** The least number of records that are checked for each write, because not all of them are deleted. */
+    private static final int RECORDS_PER_WRITE = 2;
+
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private CompactionPace() {}
+
+    /**
+     * A finished slice.
+     *
+     * @param records how many records it has checked
+     * @param workNanos how long that took
+     * @param writes the number of new revisions since the end of the slice before
+     * @param periodNanos the time since then
+     */
+    record Slice(int records, long workNanos, long writes, long periodNanos) {}
+
+    /** Returns the pause after a slice, which is at least the interval. */
+    static Duration pause(Slice slice, Duration interval) {
+        if (slice.writes == 0 || slice.periodNanos == 0) {
+            return interval;
+        }
+        double nanosPerWrite = (double) slice.periodNanos / slice.writes;
+        double load = Math.min(1, NANOS_PER_SECOND / nanosPerWrite / MANY_WRITES_PER_SECOND);
+        double wanted = slice.workNanos * load * PAUSE_FACTOR;
+        double keepingUp = nanosPerWrite * slice.records / RECORDS_PER_WRITE - slice.workNanos;
+        var pause = Duration.ofNanos(Math.round(Math.min(wanted, keepingUp)));
+        return pause.compareTo(interval) < 0 ? interval : pause;
+    }
+}
