@@ -15,7 +15,7 @@ import picocli.CommandLine.HelpCommand;
             "Measures the throughput, latency and costs of a server with etcd's v3 API.",
             "",
             "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
+                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup, kubernetes) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
                     + " data directories, one at a time, and stop them again.",
             ""
         },
@@ -31,6 +31,7 @@ import picocli.CommandLine.HelpCommand;
             "  bench compare --kvorum ./kvorum --etcd /usr/bin/etcd --rounds 5 --markdown result.md",
             "  bench compare --members 3 --loads put-1000,put-1000-leader,range-1000 --etcd /usr/bin/etcd",
             "  bench failover --etcd /usr/bin/etcd --losses 10",
+            "  bench kubernetes --nodes 1000 --etcd /usr/bin/etcd",
             "  bench engines --temp DIRECTORY-ON-DISK      the storage engines by themselves",
             "",
             "Reading the numbers: on a machine where other things run, throughput and latency are theirs as much as"
@@ -58,6 +59,7 @@ import picocli.CommandLine.HelpCommand;
             CompareCommands.Loss.class,
             RepairCommand.class,
             BackupCommand.class,
+            KubernetesCommand.class,
             EnginesCommand.class,
             HelpCommand.class
         })

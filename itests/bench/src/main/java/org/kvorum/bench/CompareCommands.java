@@ -137,13 +137,23 @@ final class CompareCommands {
                     : List.of("--cert-file", certificate.toString(), "--key-file", certificate.toString());
         }
 
+        /** Chooses how connections are protected, before anything else happens. */
+        void secure(@Nullable Path givenCertificate) throws IOException, InterruptedException {
+            if (tls) {
+                Security.useTls();
+            }
+        }
+
+        /** Returns the configurations of Kvorum to measure. */
+        List<ServerKind> variants(ServerKind plain) {
+            return List.of(plain);
+        }
+
         abstract Measurements measure(Comparison comparison) throws IOException, InterruptedException;
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            if (tls) {
-                Security.useTls();
-            }
+            secure(certificate);
             List<ServerKind> servers = servers();
             ProgressLine progress = new ProgressLine(spec.commandLine().getErr());
             ConsoleNarrator narrator = new ConsoleNarrator(progress, rounds());
@@ -163,9 +173,8 @@ final class CompareCommands {
             return narrator.complaints().isEmpty() ? 0 : 1;
         }
 
-        private List<ServerKind> servers() throws IOException {
-            List<ServerKind> servers = new ArrayList<>();
-            servers.add(kind(KVORUM, kvorum, kvorumArguments));
+        List<ServerKind> servers() throws IOException {
+            List<ServerKind> servers = new ArrayList<>(variants(kind(KVORUM, kvorum, kvorumArguments)));
             if (etcd != null) {
                 servers.add(kind(ETCD, etcd, etcdArguments));
             }
@@ -188,7 +197,7 @@ final class CompareCommands {
         }
 
         private void report(Measurements measurements, List<String> complaints) throws IOException {
-            String table = measurements.table(KVORUM, ETCD);
+            String table = measurements.table(ETCD);
             PrintWriter out = spec.commandLine().getOut();
             out.print(table);
             complaints.forEach(complaint -> out.println("- " + complaint));

@@ -232,6 +232,13 @@ public final class Cluster implements AutoCloseable {
         return (Ticks.nanos() - before) / 1e6;
     }
 
+    /** Kills all members, and returns when they have ended. */
+    void kill() throws InterruptedException {
+        for (ServerProcess member : members) {
+            member.kill();
+        }
+    }
+
     @Override
     public void close() {
         members.forEach(ServerProcess::close);

@@ -222,11 +222,7 @@ public final class Comparison {
                 pause(settle);
                 rss(cluster, RSS_SETTLED, values);
                 cluster.usage().ifPresent(usage -> values.put(ANONYMOUS_SETTLED, usage.anonymousKb() / KB_PER_MB));
-                double bytes = 0;
-                for (Path data : cluster.dataDirectories().toList()) {
-                    bytes += bytes(data);
-                }
-                values.put(DATA, bytes / KB_PER_MB / 1024);
+                values.put(DATA, DiskUsage.megabytes(cluster.dataDirectories().toList()));
                 cluster.stop();
             }
             measurements.add(row, kind.name(), values);
@@ -297,6 +293,27 @@ public final class Comparison {
         withNewCluster(kind, cluster -> cold.run(cluster, narrator, result -> cold.add(result, kind, measurements)));
     }
 
+    /** Puts the load of Kubernetes on each server. Each round uses a new cluster. */
+    public Measurements kubernetes(Kubernetes kubernetes) throws IOException, InterruptedException {
+        Measurements measurements = kubernetes.measurements();
+        eachTurn(cluster -> {
+            cluster.start();
+            cluster.awaitReady();
+            Kubernetes.Store store = new Kubernetes.Store(
+                    cluster.kind().name(), cluster.addresses(), cluster::usage, cluster.dataDirectories().toList());
+            kubernetes.run(store, measurements, narrator);
+            cluster.kill();
+        });
+        return measurements;
+    }
+
+    /** Puts the load of Kubernetes on a store that runs already. */
+    public Measurements kubernetes(Kubernetes kubernetes, Kubernetes.Store store) throws IOException, InterruptedException {
+        Measurements measurements = kubernetes.measurements();
+        kubernetes.run(store, measurements, narrator);
+        return measurements;
+    }
+
     /** Counts the bytes that each server allocates for a request. */
     public Measurements allocation(Allocation allocation) throws IOException, InterruptedException {
         Measurements measurements = allocation.measurements();
@@ -353,14 +370,6 @@ public final class Comparison {
 
     private Cluster cluster(ServerKind kind) throws IOException {
         return new Cluster(kind, Seat.free(members, Ticks.nanos()), home(kind), narrator::complain);
-    }
-
-    private static double bytes(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .mapToLong(file -> file.toFile().length())
-                    .sum();
-        }
     }
 
     static void delete(Path directory) throws IOException {

@@ -3,12 +3,15 @@ package org.kvorum.bench.compare;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +24,7 @@ public final class Measurements {
     private final String rowTitle;
     private final List<Metric> metrics;
     private final Map<String, Map<String, List<Map<String, Double>>>> rows = new LinkedHashMap<>();
+    private final Set<String> remarks = new LinkedHashSet<>();
 
     public Measurements(String rowTitle, List<Metric> metrics) {
         this.rowTitle = rowTitle;
@@ -66,26 +70,32 @@ public final class Measurements {
         return medians;
     }
 
-    /** Returns the table in Markdown, with aligned columns; the ratios are {@code first} to {@code second}. */
-    public String table(String first, String second) {
+    /** Adds a sentence that is shown below the table. */
+    void remark(String text) {
+        remarks.add(text);
+    }
+
+    /** Returns the table in Markdown, with aligned columns; the ratios are those of the others to {@code reference}. */
+    public String table(String reference) {
         List<List<String>> lines = new ArrayList<>();
         List<String> head = new ArrayList<>(List.of(rowTitle, "server"));
         metrics.forEach(metric -> head.add(metric.title()));
         lines.add(head);
         rows.forEach((row, servers) -> {
-            for (String server : List.of(first, second)) {
-                List<Map<String, Double>> rounds = servers.getOrDefault(server, List.of());
-                if (!rounds.isEmpty()) {
-                    lines.add(line(row, server, metric -> shown(metric, metric.of(values(rounds, metric)))));
-                }
-            }
-            List<Map<String, Double>> above = servers.getOrDefault(first, List.of());
-            List<Map<String, Double>> below = servers.getOrDefault(second, List.of());
-            if (!above.isEmpty() && !below.isEmpty()) {
-                lines.add(line(row, "ratio", metric -> ratio(metric, above, below)));
+            Map<String, List<Map<String, Double>>> others = new LinkedHashMap<>(servers);
+            List<Map<String, Double>> below = others.remove(reference);
+            others.forEach((server, rounds) -> lines.add(numbers(row, server, rounds)));
+            if (below != null) {
+                lines.add(numbers(row, reference, below));
+                others.forEach((server, above) -> lines.add(line(
+                        row, others.size() == 1 ? "ratio" : "ratio " + server, metric -> ratio(metric, above, below))));
             }
         });
-        return padded(lines);
+        return padded(lines) + remarks.stream().map(text -> "\n" + text + "\n").collect(Collectors.joining());
+    }
+
+    private List<String> numbers(String row, String server, List<Map<String, Double>> rounds) {
+        return line(row, server, metric -> shown(metric, metric.of(values(rounds, metric))));
     }
 
     private List<String> line(String row, String server, Function<Metric, String> cell) {

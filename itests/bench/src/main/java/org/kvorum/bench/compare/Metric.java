@@ -3,7 +3,9 @@ package org.kvorum.bench.compare;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.StringJoiner;
 
 /**
  * A column of a table.
@@ -43,6 +45,13 @@ public record Metric(String title, int decimals, String values, Shown shown) {
             case LEAST -> numbers.stream().mapToDouble(Double::doubleValue).min();
             case MOST -> numbers.stream().mapToDouble(Double::doubleValue).max();
         };
+    }
+
+    /** Returns numbers with their titles, in one line. */
+    static String describe(Map<Metric, Double> values) {
+        StringJoiner line = new StringJoiner("; ");
+        values.forEach((metric, value) -> line.add(metric.title + " " + metric.format(value)));
+        return line.toString();
     }
 
     String format(double value) {

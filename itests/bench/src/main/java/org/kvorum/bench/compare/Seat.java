@@ -31,7 +31,7 @@ record Seat(String name, int clientPort, int peerPort) {
     }
 
     String peerUrl() {
-        return "http://127.0.0.1:" + peerPort;
+        return Security.peerScheme() + "://127.0.0.1:" + peerPort;
     }
 
     /** Returns seats for this number of members, on free ports. */

@@ -18,7 +18,10 @@ public record ServerKind(String name, Path program, List<String> extraArguments)
     /** The name of Kvorum. */
     public static final String KVORUM = "Kvorum";
 
-    /** More than any load writes, so that no alarm ends a run. */
+    /** The flag for the quota. */
+    public static final String QUOTA = "--quota-backend-bytes";
+
+    /** More than the loads with small values write, so that no alarm ends a run. */
     private static final String QUOTA_BYTES = Long.toString(8L << 30);
 
     public ServerKind {
@@ -32,12 +35,20 @@ public record ServerKind(String name, Path program, List<String> extraArguments)
         return new ServerKind(name, program, all);
     }
 
+    /** Returns the same server with a storage engine, which becomes a part of its name. */
+    public ServerKind withEngine(String engine) {
+        return new ServerKind(name + "-" + engine, program, extraArguments).with(List.of("--storage-engine", engine));
+    }
+
     /** Returns the command line of one member of a cluster with these seats. */
     List<String> command(Path dataDirectory, Seat seat, List<Seat> seats) {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(identity(dataDirectory, seat, seats));
         command.addAll(List.of("--listen-client-urls", seat.clientUrl(), "--advertise-client-urls", seat.clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", seat.peerUrl(), "--quota-backend-bytes", QUOTA_BYTES));
+        command.addAll(List.of("--listen-peer-urls", seat.peerUrl()));
+        if (!extraArguments.contains(QUOTA)) {
+            command.addAll(List.of(QUOTA, QUOTA_BYTES));
+        }
         command.addAll(extraArguments);
         return command;
     }

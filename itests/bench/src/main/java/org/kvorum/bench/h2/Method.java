@@ -9,6 +9,8 @@ package org.kvorum.bench.h2;
 public record Method(String path) {
 
     public static final Method RANGE = new Method("/etcdserverpb.KV/Range");
+    public static final Method RANGE_STREAM = new Method("/etcdserverpb.KV/RangeStream");
+    public static final Method COMPACT = new Method("/etcdserverpb.KV/Compact");
     public static final Method PUT = new Method("/etcdserverpb.KV/Put");
     public static final Method TXN = new Method("/etcdserverpb.KV/Txn");
     public static final Method WATCH = new Method("/etcdserverpb.Watch/Watch");

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +20,28 @@ import org.jspecify.annotations.Nullable;
 public final class Security {
 
     private static volatile @Nullable SslContext tls;
+    private static volatile boolean mutual;
     private static volatile String token = "";
 
     private Security() {}
 
     /** Uses TLS from now on. */
     public static void useTls() throws SSLException {
-        tls = SslContextBuilder.forClient()
-                .trustManager(InsecureTrustManagerFactory.INSTANCE)
+        use(SslContextBuilder.forClient());
+    }
+
+    /**
+     * Uses TLS with a client certificate from now on; so do members among themselves.
+     *
+     * @param pem a file with the certificate and its key
+     */
+    public static void useMutualTls(Path pem) throws SSLException {
+        use(SslContextBuilder.forClient().keyManager(pem.toFile(), pem.toFile()));
+        mutual = true;
+    }
+
+    private static void use(SslContextBuilder builder) throws SSLException {
+        tls = builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
                 .endpointIdentificationAlgorithm(null)
                 .applicationProtocolConfig(new ApplicationProtocolConfig(
                         Protocol.ALPN,
@@ -47,6 +62,10 @@ public final class Security {
 
     public static String scheme() {
         return tls == null ? "http" : "https";
+    }
+
+    public static String peerScheme() {
+        return mutual ? "https" : "http";
     }
 
     static String token() {

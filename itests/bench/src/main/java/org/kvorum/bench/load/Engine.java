@@ -64,7 +64,7 @@ public final class Engine implements AutoCloseable {
         return connections;
     }
 
-    Links links() {
+    public Links links() {
         return links;
     }
 
@@ -72,13 +72,18 @@ public final class Engine implements AutoCloseable {
         return progress;
     }
 
-    Meter meter(LongSupplier operations) {
+    public Meter meter(LongSupplier operations) {
         return new Meter(operations, server);
     }
 
     /** Runs {@code total} operations of a load to prepare another one. */
     public Result runAll(Load load, long total) throws InterruptedException {
-        Result result = run(load, Plan.ofTotal(PREPARING_CLIENTS, total));
+        return runAll(load, PREPARING_CLIENTS, total);
+    }
+
+    /** Runs {@code total} operations of a load with this number of clients; none of them may fail. */
+    public Result runAll(Load load, int clients, long total) throws InterruptedException {
+        Result result = run(load, Plan.ofTotal(clients, total));
         if (!result.errors().isEmpty()) {
             throw new IllegalStateException(load.name() + " failed: " + result.errors());
         }
@@ -174,7 +179,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Waits for the end of the run, at most for {@code limit}, and reports the progress. */
-    void await(CompletableFuture<Void> finished, Duration limit, String what, Meter meter) throws InterruptedException {
+    public void await(CompletableFuture<Void> finished, Duration limit, String what, Meter meter) throws InterruptedException {
         long startNanos = Ticks.nanos();
         long endNanos = startNanos + limit.toNanos();
         Meter.Reading last = meter.read();

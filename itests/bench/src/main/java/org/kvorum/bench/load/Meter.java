@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Reads the clock, the operation counter and the CPU time of both processes at the same moment; the difference between
  * two readings is a measurement.
  */
-final class Meter {
+public final class Meter {
 
     private final LongSupplier operations;
     private final Supplier<Optional<ProcessUsage>> server;
     private final long ownPid = ProcessHandle.current().pid();
 
-    record Reading(long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
+    /** The counters at one moment; {@code server} is null if its process is unknown. */
+    public record Reading(long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
 
-        double secondsSince(Reading earlier) {
+        public double secondsSince(Reading earlier) {
             return (nanos - earlier.nanos) / 1e9;
         }
 
-        @Nullable
-        Long serverCpuMicrosSince(Reading earlier) {
+        public @Nullable Long serverCpuMicrosSince(Reading earlier) {
             return server == null || earlier.server == null ? null : server.cpuMicros() - earlier.server.cpuMicros();
         }
     }
@@ -33,7 +33,7 @@ final class Meter {
         this.server = server;
     }
 
-    Reading read() {
+    public Reading read() {
         ProcessUsage usage = server.get().orElse(null);
         long own = ProcessUsage.of(ownPid).map(ProcessUsage::cpuMicros).orElse(0L);
         return new Reading(Ticks.nanos(), operations.getAsLong(), usage, own);

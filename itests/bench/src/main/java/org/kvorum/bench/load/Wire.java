@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
+import static org.kvorum.bytes.WireReader.VARINT;
+
 import io.netty.buffer.ByteBuf;
 
 /** Writes protobuf fields. Field numbers must be below 16, so that the tag is one byte. */
-final class Wire {
+public final class Wire {
 
     private static final int VARINT = 0;
     private static final int LENGTH_DELIMITED = 2;
 
     private Wire() {}
 
-    static void varint(ByteBuf out, long value) {
+    public static void varint(ByteBuf out, long value) {
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             out.writeByte((int) ((rest & 0x7f) | 0x80));
@@ -20,27 +22,33 @@ final class Wire {
         out.writeByte((int) rest);
     }
 
-    static int varintBytes(long value) {
+    public static int varintBytes(long value) {
         return (63 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
     }
 
-    static void number(ByteBuf out, int field, long value) {
+    public static void number(ByteBuf out, int field, long value) {
         out.writeByte(field << 3 | VARINT);
         varint(out, value);
     }
 
-    static int numberBytes(long value) {
+    public static int numberBytes(long value) {
         return 1 + varintBytes(value);
     }
 
     /** Writes the tag and the length of a string, bytes or message field; the caller writes the content. */
-    static void head(ByteBuf out, int field, int length) {
+    public static void head(ByteBuf out, int field, int length) {
         out.writeByte(field << 3 | LENGTH_DELIMITED);
         varint(out, length);
     }
 
+    /** Writes a string or bytes field. */
+    public static void bytes(ByteBuf out, int field, byte[] content) {
+        head(out, field, content.length);
+        out.writeBytes(content);
+    }
+
     /** Returns the size of a string, bytes or message field with a content of {@code length} bytes. */
-    static int fieldBytes(int length) {
+    public static int fieldBytes(int length) {
         return 1 + varintBytes(length) + length;
     }
 }

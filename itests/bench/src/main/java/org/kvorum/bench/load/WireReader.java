@@ -3,9 +3,10 @@ package org.kvorum.bench.load;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 
 /** Reads the fields of a protobuf message in a buffer, without copying and without moving the buffer's indexes. */
-final class WireReader {
+public final class WireReader {
 
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
     private int position;
@@ -15,7 +16,7 @@ final class WireReader {
     private int start;
     private int length;
 
-    WireReader reset(ByteBuf in, int offset, int length) {
+    public WireReader reset(ByteBuf in, int offset, int length) {
         this.in = in;
         this.position = offset;
         this.end = offset + length;
@@ -23,12 +24,12 @@ final class WireReader {
     }
 
     /** Starts again inside the current message field of {@code outer}. */
-    WireReader enter(WireReader outer) {
+    public WireReader enter(WireReader outer) {
         return reset(outer.in, outer.start, outer.length);
     }
 
     /** Moves to the next field; returns {@code false} at the end of the message. */
-    boolean next() {
+    public boolean next() {
         if (position >= end) {
             return false;
         }
@@ -54,21 +55,41 @@ final class WireReader {
         return true;
     }
 
-    int field() {
+    /** Moves to the next field with this number; returns {@code false} if there is none. */
+    public boolean find(int wanted) {
+        while (next()) {
+            if (field == wanted) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the value of the next number field with this number, or 0. */
+    public long findNumber(int wanted) {
+        return find(wanted) ? number : 0;
+    }
+
+    /** Returns the content of a string, bytes or message field, without a copy. */
+    public ByteBuffer content() {
+        return in.nioBuffer(start, length);
+    }
+
+    public int field() {
         return field;
     }
 
     /** Returns the value of a number, boolean or enum. */
-    long number() {
+    public long number() {
         return number;
     }
 
     /** Returns the start of the content of a string, bytes or message field. */
-    int start() {
+    public int start() {
         return start;
     }
 
-    int length() {
+    public int length() {
         return length;
     }
 

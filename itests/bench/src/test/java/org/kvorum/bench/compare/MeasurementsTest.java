@@ -24,7 +24,7 @@ class MeasurementsTest {
         add("B", 100, 3);
         add("A", 30, 1.5);
         add("B", 10, 3);
-        assertThat(measurements.table("A", "B")).isEqualTo("""
+        assertThat(measurements.table("B")).isEqualTo("""
                         | load | server |    ops/s |      CPU |
                         | ---- | ------ | -------: | -------: |
                         | put  | A      |      200 |      1.5 |
@@ -36,7 +36,7 @@ class MeasurementsTest {
     @Test
     void aSingleServerHasNoRatio() {
         add("A", 300, 1);
-        assertThat(measurements.table("A", "B")).contains("| put  | A ").doesNotContain("ratio");
+        assertThat(measurements.table("B")).contains("| put  | A ").doesNotContain("ratio");
     }
 
     @Test
@@ -44,7 +44,7 @@ class MeasurementsTest {
         Measurements gaps = new Measurements("what", List.of(CPU, CPU.least("least"), CPU.most("most")));
         List.of(1.0, 9.0, 2.0).forEach(value -> gaps.add("kill", "A", Map.of(CPU, value)));
         List.of(4.0, 3.0, 5.0).forEach(value -> gaps.add("kill", "B", Map.of(CPU, value)));
-        assertThat(gaps.table("A", "B"))
+        assertThat(gaps.table("B"))
                 .contains("| kill | A      |      2.0 |      1.0 |      9.0 |")
                 .contains("| kill | ratio  | **0.40** | **0.33** | **1.80** |");
         assertThat(gaps.json()).contains("\"values\":{\"CPU\":9.000}");

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.bench.kubernetes;
+
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.kvorum.bench.h2.Link;
+import org.kvorum.bench.load.Engine;
+import org.kvorum.bench.load.Exchange;
+import org.kvorum.bench.load.Meter;
+import org.kvorum.bench.load.ProcessUsage;
+import org.kvorum.bench.load.Progress;
+import org.kvorum.bench.load.Ticks;
+
+/**
+ * Three API servers and the objects of their cluster, whose size may change between runs. One thread at a time.
+ *
+ * <p>A call that fails is an {@link IOException}; a wrong answer is an {@link IllegalStateException}. After either, the
+ * state of the store is unknown, and this object can only be closed.
+ */
+public final class ControlPlane implements AutoCloseable {
+
+    static final int API_SERVERS = 3;
+
+    private static final List<Resource> RESOURCES = List.of(Resource.values());
+    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+    private static final Duration END_LIMIT = Duration.ofMinutes(2);
+    private static final double COMPACTION_PHASE = 0.1;
+
+    private final Engine engine;
+    private final Contents contents;
+    private final Model model = new Model();
+    private final EventLoop loop;
+    private final Compactor compactor;
+    private final AtomicLong answered = new AtomicLong();
+    private final SplittableRandom balancer = new SplittableRandom(1);
+
+    private ControlPlane(Engine engine, Contents contents) {
+        this.engine = engine;
+        this.contents = contents;
+        this.loop = link(0, Resource.PODS).loop();
+        this.compactor = new Compactor(link(0, Resource.LEASES));
+    }
+
+    /** Connects to a store, which must be new: it will be compacted. Of three members, each gets one API server. */
+    public static ControlPlane open(List<InetSocketAddress> members, Contents contents,
+            Supplier<Optional<ProcessUsage>> usage, Progress progress) throws IOException, InterruptedException {
+        ControlPlane plane =
+                new ControlPlane(Engine.open(members, API_SERVERS * RESOURCES.size(), 1, usage, progress), contents);
+        try {
+            Listing existing = new Listing(plane.link(0, Resource.PODS), "/registry/");
+            Exchange.await(existing.nextPage(), END_LIMIT, "the first read");
+            if (existing.keys() != 0) {
+                throw new IOException("the store has keys below /registry/ already; use a new one");
+            }
+            return plane;
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            plane.close();
+            throw failed;
+        }
+    }
+
+    private Link link(int apiServer, Resource resource) {
+        return engine.links().all().get(RESOURCES.indexOf(resource) * API_SERVERS + apiServer);
+    }
+
+    /** Creates or deletes objects until the cluster has this size, starts the API servers, and runs the load. */
+    public Outcome run(int nodes, Timing timing) throws IOException, InterruptedException {
+        Batches fill = new Batches(contents, model.resize(nodes));
+        if (fill.operations() > 0) {
+            engine.runAll(fill, Batches.CLIENTS, fill.operations());
+        }
+        Run run = new Run(loop, timing);
+        List<ApiServer> servers = IntStream.range(0, API_SERVERS)
+                .mapToObj(number -> new ApiServer(run, resource -> link(number, resource)))
+                .toList();
+        EventLeases leases = new EventLeases(run, link(0, Resource.EVENTS));
+        await(run, END_LIMIT, "the first writes", () -> CompletableFuture.allOf(compactor.turn(), leases.grant()));
+        long startNanos = Ticks.nanos();
+        await(run, START_LIMIT, "the start of the API servers", () -> all(servers, server -> server.start(model)));
+        double startSeconds = (Ticks.nanos() - startNanos) / 1e9;
+
+        loop.submit(() -> begin(run, servers, leases, nodes, timing)).sync();
+        Meter meter = engine.meter(answered::get);
+        engine.await(run.aborted, timing.warmup(), nodes + " nodes (warming up)", meter);
+        Meter.Reading before = meter.read();
+        engine.await(run.aborted, timing.duration(), nodes + " nodes", meter);
+        Meter.Reading after = meter.read();
+
+        await(run, END_LIMIT, "the last answers", run::idle);
+        await(run, END_LIMIT, "the last events", () -> all(servers, ApiServer::catchUp));
+        loop.submit(() -> servers.forEach(ApiServer::stop)).sync();
+        run.ledger.requireComplete();
+        return new Outcome(nodes, !run.aborted.isDone(), startSeconds, p99(run.writes), p99(run.events),
+                p99(run.eventsSinceDue), p99(run.reads), before, after);
+    }
+
+    private void begin(Run run, List<ApiServer> servers, EventLeases leases, int nodes, Timing timing) {
+        run.begin();
+        Writers writers = new Writers(
+                run, model, contents, resource -> link(balancer.nextInt(API_SERVERS), resource), leases, answered);
+        run.track(writers.start(nodes * Model.WRITES_PER_NODE_SECOND * timing.speedup()));
+        run.every(timing.compactionNanos(), COMPACTION_PHASE, due -> compactor.turn());
+        for (int i = 0; i < API_SERVERS; i++) {
+            servers.get(i).read(timing, (i + 0.25) / API_SERVERS);
+        }
+    }
+
+    /** Starts work on the event loop, and waits for its end or for a failure of the run. */
+    private void await(Run run, Duration limit, String what, Supplier<CompletableFuture<Void>> work)
+            throws IOException, InterruptedException {
+        CompletableFuture<Void> done = CompletableFuture.supplyAsync(work, loop).thenCompose(Function.identity());
+        Exchange.await(CompletableFuture.anyOf(run.failure, done), limit, what);
+    }
+
+    private static CompletableFuture<Void> all(List<ApiServer> servers, Function<ApiServer, CompletableFuture<Void>> work) {
+        return CompletableFuture.allOf(servers.stream().map(work).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private static double p99(Histogram nanos) {
+        return nanos.getValueAtPercentile(99) / 1e6;
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+    }
+}
