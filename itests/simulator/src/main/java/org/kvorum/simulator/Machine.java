@@ -645,6 +645,7 @@ final class Machine {
                 "--snapshot-count=" + scenario.get(Scenario.SNAPSHOT_COUNT),
                 "--snapshot-catchup-entries=" + scenario.get(Scenario.CATCH_UP_ENTRIES),
                 "--scrub-interval=" + scenario.get(Scenario.SCRUB_INTERVAL).toMillis() + "ms",
+                "--hint-interval-bytes=" + scenario.get(Scenario.HINT_INTERVAL_BYTES),
                 "--max-wals=2",
                 "--max-snapshots=2",
                 "--storage-engine=" + (scenario.get(Scenario.DURABLE_ENGINE) ? "bbolt" : "memory"),

@@ -74,6 +74,7 @@ public final class Scenario {
     static final Choice<Integer> SEGMENT_BYTES = oneOf("segment bytes", 8 << 10, 32 << 10, 128 << 10);
     static final Choice<Duration> BATCH_INTERVAL = millis("batch interval", 5, 100, 2000);
     static final Choice<Duration> SCRUB_INTERVAL = millis("scrub interval", 0, 1000, 5000);
+    static final Choice<Integer> HINT_INTERVAL_BYTES = oneOf("hint interval bytes", 0, 1, 1, 3000);
     static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);
     static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
 
@@ -145,6 +146,7 @@ public final class Scenario {
             SEGMENT_BYTES,
             BATCH_INTERVAL,
             SCRUB_INTERVAL,
+            HINT_INTERVAL_BYTES,
             PRE_VOTE,
             STRICT_RECONFIG,
             AUTO_REPAIR,

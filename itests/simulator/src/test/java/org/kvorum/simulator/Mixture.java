@@ -23,6 +23,7 @@ record Mixture(LongFunction<Scenario> scenarios) {
                 .and(Scenario.MEMBERS, 3)
                 .and(Scenario.DURABLE_ENGINE, true)
                 .and(Scenario.QUOTA_BYTES, 0)
+                .and(Scenario.HINT_INTERVAL_BYTES, 0)
                 .and(Scenario.LITTLE_MEMORY, false)
                 .and(Scenario.SMALL_HEAP, false)
                 .and(Scenario.CLOCK_DRIFT, 0.0)

@@ -368,6 +368,19 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** The hint of the index is taken for one of a later revision, so a start misses records. */
+    HINT_OF_AN_OLDER_REVISION(faults(KILL).and(Scenario.HINT_INTERVAL_BYTES, 1)) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return backends(parts, backend -> (method, arguments, call) -> {
+                var stamp = backend.foundStamp();
+                return !method.equals("foundStamp") || stamp.isEmpty()
+                        ? call.with(arguments)
+                        : stamp.slice(0, 8).concat(Bytes.bigEndian(stamp.longAt(8) + 2)).concat(stamp.slice(16, 24));
+            });
+        }
+    },
+
     /** One member sometimes skips a put. */
     PUT_NOT_APPLIED_BY_ONE_MEMBER(faults()) {
         @Override

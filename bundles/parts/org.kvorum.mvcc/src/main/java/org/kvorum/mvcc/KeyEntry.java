@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import static org.kvorum.bytes.WireReader.BYTES;
+
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
@@ -51,6 +54,9 @@ abstract sealed class KeyEntry permits KeyState, KeyHistory {
 
     /** Returns whether the change before the {@link #newest} one is a deletion in the same revision. */
     abstract boolean deletedJustBefore(long revision);
+
+    /** Passes the states after all changes up to the revision, deletions included, oldest first. */
+    abstract void forEachChange(long revision, Consumer<KeyState> receiver);
 
     /** Returns the entry with one more change; it may be this object, changed in place. Writer only. */
     abstract KeyEntry with(KeyState change);

@@ -3,6 +3,7 @@ package org.kvorum.mvcc;
 
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,18 @@ final class KeyHistory extends KeyEntry {
             at = chunks[number].length - HEADER - 1;
         }
         return at >= 0 && isTombstone(chunks[number], at) && mod(chunks[number], at) == revision;
+    }
+
+    @Override
+    void forEachChange(long revision, Consumer<KeyState> receiver) {
+        long now = end;
+        int last = newest(revision, position(now));
+        for (int number = 0; number <= last >>> SIZE_BITS; number++) {
+            for (int size = 1; size <= size(number, last); size++) {
+                int position = number << SIZE_BITS | size;
+                receiver.accept(state(position, position == position(now) ? (int) now : KeyState.UNKNOWN));
+            }
+        }
     }
 
     @Override

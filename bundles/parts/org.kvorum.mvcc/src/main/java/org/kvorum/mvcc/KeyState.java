@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A key as it is after one of its changes. Immutable. */
@@ -119,6 +120,13 @@ sealed class KeyState extends KeyEntry {
     @Override
     final boolean deletedJustBefore(long revision) {
         return false;
+    }
+
+    @Override
+    final void forEachChange(long revision, Consumer<KeyState> receiver) {
+        if (mod <= revision) {
+            receiver.accept(this);
+        }
     }
 
     @Override

@@ -61,9 +61,7 @@ final class KeyTree {
      */
     void add(@Nullable KeyEntry entry, KeyState change) {
         if (entry == null) {
-            bytes += change.bytes();
-            longKeyBytes += excess(change.key().length);
-            put(change);
+            insert(change);
             return;
         }
         long heapBefore = entry.bytes();
@@ -75,6 +73,13 @@ final class KeyTree {
         } else {
             put(changed);
         }
+    }
+
+    /** Adds the entry of a key that has none. */
+    void insert(KeyEntry entry) {
+        bytes += entry.bytes();
+        longKeyBytes += excess(entry.key().length);
+        put(entry);
     }
 
     /** Replaces the entry of a key. */

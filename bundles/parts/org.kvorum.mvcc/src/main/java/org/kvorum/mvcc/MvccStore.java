@@ -51,6 +51,7 @@ final class MvccStore implements KvStore {
 
     private IndexCompaction indexCompaction;
     private Compactor compactor;
+    private IndexHints hints;
 
     /** The compact revision with unpublished compactions. */
     private long compactRevision;
@@ -85,7 +86,7 @@ final class MvccStore implements KvStore {
         this.hashes = new StoreHashes(backend, this::published, compactionHashes, series);
         Restorer.Restored restored;
         try (var view = backend.view()) {
-            restored = Restorer.restore(view, options.indexBytesMax());
+            restored = Restorer.restore(view, options.indexBytesMax(), options.hints(), backend.foundStamp());
         }
         restored.attach(leases);
         this.writer = new RevisionWriter(records, leases, restored.tree(), restored.revision(), series, listeners);
@@ -94,7 +95,12 @@ final class MvccStore implements KvStore {
         this.published = new PublishedState(restored.tree().freeze(), restored.revision(), compactRevision);
         this.indexBytes = writer.indexBytes();
         this.compactor = newCompactor();
+        this.hints = newHints(restored);
         resumeCompaction(restored);
+    }
+
+    private IndexHints newHints(Restorer.Restored restored) {
+        return new IndexHints(options.hints(), backend, backgroundLoop, restored, records.writtenBytes());
     }
 
     private Compactor newCompactor() {
@@ -245,6 +251,7 @@ final class MvccStore implements KvStore {
         backend.put(Bucket.META, Restorer.SCHEDULED_COMPACTION, RevisionKey.start(revision));
         compactor.announce();
         unpublishedJobs.add(job);
+        hints.compacted();
         return new CompactResult.Accepted(writer.revision(), job.removed());
     }
 
@@ -260,6 +267,7 @@ final class MvccStore implements KvStore {
             failPoints.reach(FailPoint.AFTER_WRITEBACK_BUF);
             indexBytes = writer.indexBytes();
         }
+        hints.published(published, records.writtenBytes());
         if (!unpublishedJobs.isEmpty()) {
             failPoints.reach(FailPoint.COMPACT_BEFORE_COMMIT_SCHEDULED_COMPACT);
             var unused =
@@ -347,6 +355,7 @@ final class MvccStore implements KvStore {
         assert writer.isAnnounced() && unpublishedJobs.isEmpty() : "unpublished writes";
         assert writer.revision() <= restored.revision() : "an older state";
         compactor.close();
+        hints.close();
         long before = writer.revision();
         switching = true;
         try {
@@ -361,6 +370,7 @@ final class MvccStore implements KvStore {
         indexBytes = writer.indexBytes();
         indexCompaction = new IndexCompaction(restored.tree(), series);
         compactor = newCompactor();
+        hints = newHints(restored);
         resumeCompaction(restored);
         if (before < restored.revision()) {
             var last = history(restored.revision(), restored.revision(), Integer.MAX_VALUE);
@@ -391,6 +401,7 @@ final class MvccStore implements KvStore {
     @Override
     public void close() {
         compactor.close();
+        hints.close();
     }
 
     /** Visits all keys of the published index, including deleted ones. */

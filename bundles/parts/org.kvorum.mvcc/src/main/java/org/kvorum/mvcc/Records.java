@@ -32,6 +32,7 @@ final class Records {
     private final long pairsBytesMax;
     private final RecordCache read;
     private final RecordCache written;
+    private long writtenBytes;
 
     /**
      * Creates the records.
@@ -58,12 +59,19 @@ final class Records {
         return bytes > pairsBytesMax;
     }
 
+    /** Returns about the size of all records that this object has written. Apply loop. */
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
     void writePut(KeyState entry, Bytes record) {
+        writtenBytes += record.length();
         backend.put(Bucket.KEY, RevisionKey.encode(entry.mod(), entry.sub(), false), record);
         written.put(entry.mod(), entry.sub(), record);
     }
 
     void writeTombstone(KeyState entry) {
+        writtenBytes += entry.key().length;
         backend.put(
                 Bucket.KEY,
                 RevisionKey.encode(entry.mod(), entry.sub(), true),

@@ -1,23 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Rebuilds the index in one pass over all records, in the order of their revisions. */
+/**
+ * Rebuilds the index in one pass over the records, in the order of their revisions: over all of them, or over those after
+ * an {@link IndexHint}.
+ */
 final class Restorer {
+    private static final Logger LOG = LoggerFactory.getLogger(Restorer.class);
+
     /** The key of the last requested compaction; its value is a revision key. */
     static final Bytes SCHEDULED_COMPACTION = Bytes.utf8("scheduledCompactRev");
 
@@ -41,10 +51,17 @@ final class Restorer {
     private final long bytesMax;
     private final KeyTree tree = new KeyTree();
     private final Map<Bytes, Long> attached = new HashMap<>();
+    private final StoreView view;
+    private final long scheduled;
+    private final long finished;
     private long newest = 1;
+    private long readBytes;
 
-    private Restorer(long bytesMax) {
+    private Restorer(StoreView view, long bytesMax) {
+        this.view = view;
         this.bytesMax = bytesMax;
+        this.scheduled = revision(view.get(Bucket.META, SCHEDULED_COMPACTION));
+        this.finished = revision(view.get(Bucket.META, FINISHED_COMPACTION));
     }
 
     /**
@@ -55,8 +72,10 @@ final class Restorer {
      * @param scheduled the last requested compaction, -1 if none
      * @param finished the last finished compaction, -1 if none
      * @param attached the keys with a lease, which may not exist any more
+     * @param hint the hint that was used, if any
+     * @param readBytes the size of the records that were read
      */
-    record Restored(KeyTree tree, long revision, long scheduled, long finished, Map<Bytes, Long> attached)
+    record Restored(KeyTree tree, long revision, long scheduled, long finished, Map<Bytes, Long> attached, @Nullable IndexHint hint, long readBytes)
             implements KvStore.Successor {
         long compactRevision() {
             return Math.max(scheduled, finished);
@@ -79,12 +98,54 @@ final class Restorer {
      * @throws StorageException if it needs more
      */
     static Restored restore(StoreView view, long bytesMax) {
-        var restorer = new Restorer(bytesMax);
-        restorer.readAll(view);
-        long scheduled = revision(view.get(Bucket.META, SCHEDULED_COMPACTION));
-        long finished = revision(view.get(Bucket.META, FINISHED_COMPACTION));
-        long revision = Math.max(restorer.newest, Math.max(scheduled, finished));
-        return new Restored(restorer.tree, revision, scheduled, finished, restorer.attached);
+        return new Restorer(view, bytesMax).readAfter(null);
+    }
+
+    /** Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is proved. */
+    static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp) {
+        var hint = IndexHint.ofStamp(stamp);
+        var restored = hint == null ? null : new Restorer(view, bytesMax).withHint(hints, hint);
+        return restored == null ? restore(view, bytesMax) : restored;
+    }
+
+    private @Nullable Restored withHint(Hints hints, IndexHint hint) {
+        long compacted = Math.max(scheduled, finished);
+        if (hint.revision() < compacted) {
+            return unusable("it is older than the last compaction");
+        }
+        try {
+            var checksum = hints.read(IndexHint.name(hint.slot()), block -> {
+                IndexHint.read(block, (entry, lease) -> add(entry.compacted(compacted), lease));
+                requireRoom();
+            });
+            if (!checksum.equals(OptionalInt.of(hint.checksum()))) {
+                return unusable("the file that belongs to the store is missing, or hints are turned off");
+            }
+        } catch (IOException | WireFormatException | StorageException e) {
+            return unusable(String.valueOf(e.getMessage()));
+        }
+        newest = hint.revision();
+        return readAfter(hint);
+    }
+
+    private static @Nullable Restored unusable(String reason) {
+        LOG.atInfo().addKeyValue("reason", reason).log("the hint of the index cannot be used; reading all keys");
+        return null;
+    }
+
+    private void add(@Nullable KeyEntry entry, long lease) {
+        if (entry != null) {
+            tree.insert(entry);
+            if (lease != 0) {
+                attached.put(entry.keyBytes(), lease);
+            }
+        }
+    }
+
+    private Restored readAfter(@Nullable IndexHint hint) {
+        readFrom(hint == null ? Bytes.EMPTY : RevisionKey.start(hint.revision() + 1));
+        long revision = Math.max(newest, Math.max(scheduled, finished));
+        return new Restored(tree, revision, scheduled, finished, attached, hint, readBytes);
     }
 
     /** Returns the revision that {@link #restore} would find, by a binary search among the records. */
@@ -105,14 +166,15 @@ final class Restorer {
         return stored == null ? -1 : RevisionKey.main(stored);
     }
 
-    private void readAll(StoreView view) {
+    private void readFrom(Bytes first) {
         var batch = new ArrayList<Found>();
         long keyBytes = 0;
-        try (var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
+        try (var cursor = view.cursor(Bucket.KEY, first, Bytes.EMPTY)) {
             while (cursor.next()) {
                 var record = cursor.value();
                 var found = new Found(RevisionKey.decode(cursor.key()), RecordCodec.header(record), record.length());
                 batch.add(found);
+                readBytes += record.length();
                 keyBytes += found.key.length;
                 if (batch.size() == BATCH || BATCH_KEY_BYTES <= keyBytes) {
                     addAll(batch);

@@ -47,7 +47,7 @@ final class Bench {
                 backend,
                 leases,
                 new KvOptions(
-                        compactionBatchLimit, Duration.ofMillis(1), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20),
+                        compactionBatchLimit, Duration.ofMillis(1), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20, backend.hints),
                 loop,
                 StoreSeries.none(),
                 pairsBytesMax,

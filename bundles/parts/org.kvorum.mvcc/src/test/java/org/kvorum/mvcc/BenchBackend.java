@@ -12,6 +12,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -33,6 +34,12 @@ final class BenchBackend implements Backend {
 
     /** The old values of records that were written behind the log since the last commit: a crash restores them. */
     private final List<WriteBatch.Write> undo = new ArrayList<>();
+
+    /** With hints, the backend pretends to be durable. */
+    Hints hints = Hints.NONE;
+
+    /** The last stamp, which a store finds when it is opened. */
+    Bytes stamp = Bytes.EMPTY;
 
     int gets;
     Runnable beforeView = () -> {};
@@ -155,6 +162,17 @@ final class BenchBackend implements Backend {
     }
 
     @Override
+    public CompletableFuture<Void> stamp(Bytes next) {
+        stamp = next;
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public Bytes foundStamp() {
+        return stamp;
+    }
+
+    @Override
     public void holdCommits() {
         backend.holdCommits();
     }
@@ -191,7 +209,7 @@ final class BenchBackend implements Backend {
 
     @Override
     public boolean durable() {
-        return backend.durable();
+        return hints != Hints.NONE;
     }
 
     @Override

@@ -7,8 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -35,13 +37,21 @@ final class Accounts {
     /** The key of the number of allocated pages and the consistent index; no bucket has this name. */
     private static final Bytes ALLOCATED = Bytes.of((byte) 0);
 
+    /** The key of the {@link Backend#stamp}. */
+    static final Bytes STAMP = Bytes.of((byte) 1);
+
     private final Map<Bucket, Account> accounts = new HashMap<>();
     private final Set<Account> changed = new HashSet<>();
     private Sizes sizes = new Sizes(0, 0, 0);
     private long index;
 
     /** Whether the counters were counted from the records, and no other program can have written since. */
-    private final boolean exact;
+    private boolean exact;
+
+    private Bytes foundStamp = Bytes.EMPTY;
+
+    /** Whether the store has a stamp that the next batch must delete, because it proves nothing any more. */
+    private boolean stampIsStale;
 
     /** The total size of a bucket's records. */
     private static final class Account {
@@ -59,21 +69,20 @@ final class Accounts {
         }
     }
 
-    private Accounts(boolean exact) {
-        this.exact = exact;
-    }
+    private Accounts() {}
 
     /**
-     * Reads the counters, or counts all records. A store that no other program writes is always counted, and must agree
-     * with its counters: the checksums of an engine do not show that records or whole buckets are missing.
+     * Reads the counters, or counts all records. A store that no other program writes is counted unless it is
+     * {@linkplain Store#isComplete complete}, and must agree with its counters: checksums alone do not show that records
+     * or whole buckets are missing.
      *
-     * @param diskBytes the size of the store on disk. If it is smaller than the allocated pages, {@code etcdutl defrag}
-     *     has removed the free ones
-     * @param shared whether etcd may have written to the store
+     * @param view the present state of the store
      * @throws DamagedStoreException if the records contradict the counters
      */
-    static Accounts open(StoreView view, long diskBytes, boolean shared) {
-        var accounts = new Accounts(!shared);
+    static Accounts open(Store store, StoreView view) {
+        var accounts = new Accounts();
+        // etcd may have written to such a store
+        boolean shared = store.databaseSize().isPresent();
         accounts.index = Applied.read(view).index();
         var stored = Objects.requireNonNullElse(view.get(BUCKET, ALLOCATED), Bytes.EMPTY);
         boolean current = stored.length() >= 2 * Long.BYTES && stored.longAt(Long.BYTES) == accounts.index;
@@ -83,14 +92,27 @@ final class Accounts {
                     + stored.longAt(Long.BYTES) + " was written last");
         }
         if (current) {
-            accounts.sizes = new Sizes(0, 0, Math.min(stored.longAt(0), diskBytes / Sizes.PAGE));
+            // The file is smaller than the allocated pages if etcdutl defrag has removed the free ones.
+            accounts.sizes = new Sizes(0, 0, Math.min(stored.longAt(0), store.diskBytes() / Sizes.PAGE));
             accounts.load(view);
         }
-        if (!current || !shared) {
+        boolean counted = !current || !(shared || store.isComplete());
+        if (counted) {
             Bucket.all().forEach(bucket -> accounts.count(bucket, view, binding));
+        }
+        accounts.exact = binding || (counted && !shared);
+        var stamp = view.get(BUCKET, STAMP);
+        if (stamp != null) {
+            accounts.stampIsStale = !current || !(binding || store.isComplete());
+            accounts.foundStamp = accounts.stampIsStale ? Bytes.EMPTY : stamp.compact();
         }
         accounts.update();
         return accounts;
+    }
+
+    /** Returns the stamp that the store had when it was opened; empty if there was none that proves anything. */
+    Bytes foundStamp() {
+        return foundStamp;
     }
 
     /** Returns the size of a record in a page. */
@@ -105,6 +127,10 @@ final class Accounts {
 
     /** Counts a record that will be written. */
     void put(Bucket bucket, Bytes key, Bytes value, Lookup old) {
+        if (bucket.equals(BUCKET)) {
+            stampIsStale = false;
+            return;
+        }
         if (Applied.owns(bucket, key)) {
             return;
         }
@@ -147,6 +173,10 @@ final class Accounts {
                     last == null ? number : number.concat(last).compact());
         }
         changed.clear();
+        if (stampIsStale) {
+            stampIsStale = false;
+            batch.delete(BUCKET, STAMP);
+        }
         batch.put(
                 BUCKET,
                 ALLOCATED,
@@ -188,7 +218,7 @@ final class Accounts {
     private void load(StoreView view) {
         try (var cursor = view.cursor(BUCKET, Bytes.EMPTY, Bytes.EMPTY)) {
             while (cursor.next()) {
-                if (!cursor.key().equals(ALLOCATED)) {
+                if (!cursor.key().equals(ALLOCATED) && !cursor.key().equals(STAMP)) {
                     var value = cursor.value();
                     var account = new Account(new Bucket(cursor.key().toStringUtf8()));
                     account.bytes = value.longAt(0);

@@ -43,6 +43,7 @@ public final class BufferedBackend implements Backend {
     private final FailPoints failPoints;
     private final ReentrantLock engineLock = new ReentrantLock();
     private final WriteBuffers buffers;
+    private final Bytes foundStamp;
 
     private volatile boolean durable;
     private volatile OpenStore store;
@@ -88,6 +89,7 @@ public final class BufferedBackend implements Backend {
         this.store = prepared.store();
         found = prepared.applied();
         accounts = prepared.accounts();
+        foundStamp = accounts.foundStamp();
         buffers = new WriteBuffers(options, commitLoop, prepared, found, this::flush);
     }
 
@@ -124,6 +126,16 @@ public final class BufferedBackend implements Backend {
     @Override
     public CompletableFuture<Void> writeBehind(WriteBatch batch) {
         return buffers.writeBehind(batch);
+    }
+
+    @Override
+    public CompletableFuture<Void> stamp(Bytes stamp) {
+        return buffers.writeBehind(new WriteBatch().put(Accounts.BUCKET, Accounts.STAMP, stamp));
+    }
+
+    @Override
+    public Bytes foundStamp() {
+        return foundStamp;
     }
 
     @Override

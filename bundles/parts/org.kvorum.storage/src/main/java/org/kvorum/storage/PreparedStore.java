@@ -33,13 +33,7 @@ final class PreparedStore implements Backend.Successor {
 
     private static PreparedStore counted(OpenStore store, EngineView view) {
         try {
-            return new PreparedStore(
-                    store,
-                    view,
-                    Accounts.open(
-                            view.view(),
-                            store.diskBytes(),
-                            store.store().databaseSize().isPresent()));
+            return new PreparedStore(store, view, Accounts.open(store.store(), view.view()));
         } catch (RuntimeException | Error e) {
             view.release();
             throw e;

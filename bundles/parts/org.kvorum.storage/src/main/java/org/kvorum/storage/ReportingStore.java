@@ -70,6 +70,11 @@ final class ReportingStore implements Store {
     }
 
     @Override
+    public boolean isComplete() {
+        return store.isComplete();
+    }
+
+    @Override
     public long diskBytes() {
         return store.diskBytes();
     }

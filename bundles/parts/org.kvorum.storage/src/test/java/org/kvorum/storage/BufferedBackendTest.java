@@ -61,6 +61,25 @@ final class BufferedBackendTest {
     }
 
     @Test
+    void stampIsFoundUntilAnotherProgramMayHaveWritten() {
+        store.file = new DatabaseSize(4096, 4096);
+        store.complete = true;
+        put(1, "one");
+        var unused = backend.stamp(key(7));
+        commit();
+        assertThat(new BufferedBackend(store, true, OPTIONS, loop).foundStamp()).isEqualTo(key(7));
+
+        store.complete = false;
+        backend = new BufferedBackend(store, true, OPTIONS, loop);
+        assertThat(backend.foundStamp()).isEqualTo(Bytes.EMPTY);
+        put(2, "two");
+        commit();
+
+        store.complete = true;
+        assertThat(new BufferedBackend(store, true, OPTIONS, loop).foundStamp()).isEqualTo(Bytes.EMPTY);
+    }
+
+    @Test
     void intervalMakesACommit() {
         put(1, "one");
         loop.letTimePass();
@@ -658,6 +677,7 @@ final class BufferedBackendTest {
 
     /** A store that keeps its data when it is closed, and can be made to fail. */
     private static final class KeptStore implements Store {
+        private boolean complete;
         private final Store memory = new MemoryEngine().open(new StoreOptions(Path.of("unused"), 0, true));
         private final List<WriteBatch> batches = new ArrayList<>();
         private boolean broken;
@@ -676,6 +696,11 @@ final class BufferedBackendTest {
             }
             batches.add(batch);
             memory.write(batch);
+        }
+
+        @Override
+        public boolean isComplete() {
+            return complete;
         }
 
         @Override

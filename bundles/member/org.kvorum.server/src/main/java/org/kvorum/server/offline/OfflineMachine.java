@@ -15,6 +15,7 @@ import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
@@ -55,9 +56,9 @@ final class OfflineMachine implements AutoCloseable {
         var environment = parts.environment();
         var metrics = Metrics.none();
         var defaults = new ServerSettings(MemberSettings.DEFAULTS);
-        var usual = defaults.store(environment.memory());
+        var usual = defaults.store(environment.memory(), Hints.NONE);
         var options = new KvOptions(
-                COMPACTION_BATCH, Duration.ZERO, heapBytesMax, 0, usual.historyBytesMax(), usual.txnAnswerBytesMax());
+                COMPACTION_BATCH, Duration.ZERO, heapBytesMax, 0, usual.historyBytesMax(), usual.txnAnswerBytesMax(), Hints.NONE);
         var lessor =
                 parts.lessors().measuredBy(metrics, environment).open(backend, LEASES, NO_CLOCK, environment.random());
         state = new StateMachine(

@@ -4,6 +4,7 @@ package org.kvorum.server.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.kvorum.api.auth.AuthOptions;
+import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvOptions;
@@ -13,6 +14,7 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.BackendOptions;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
 
@@ -126,7 +128,7 @@ public final class ServerSettings {
                 limit <= 0 ? BackendOptions.DEFAULT.batchLimit() : limit);
     }
 
-    public KvOptions store(MemoryBudget memory) {
+    public KvOptions store(MemoryBudget memory, Hints hints) {
         int limit = count(Setting.COMPACTION_BATCH_LIMIT);
         var pause = get(Setting.COMPACTION_SLEEP_INTERVAL);
         return new KvOptions(
@@ -135,7 +137,12 @@ public final class ServerSettings {
                 HeapUse.indexBytesMax(memory),
                 memory.part(Share.RECORD_CACHE),
                 memory.part(Share.WATCH_HISTORY),
-                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)));
+                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)), hints);
+    }
+
+    public Hints hints(Disk disk) {
+        long interval = get(Setting.HINT_INTERVAL_BYTES);
+        return interval == 0 ? Hints.NONE : Hints.in(disk, ownDirectory(), interval);
     }
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */

@@ -18,6 +18,7 @@ import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.wal.WalSnapshot;
@@ -50,6 +51,7 @@ public final class Bootstrap {
     private final Disk disk;
     private final MemberRuntime runtime;
     private final NewFiles created;
+    private final Hints hints;
 
     /** The changes that wait until the start is accepted, in order. */
     private final List<Change> changes = new ArrayList<>();
@@ -69,6 +71,7 @@ public final class Bootstrap {
         this.disk = parts.environment().disk();
         this.engine = parts.engine();
         this.created = new NewFiles(disk);
+        this.hints = options.hints(disk);
     }
 
     /**
@@ -154,7 +157,7 @@ public final class Bootstrap {
 
     private StateFiles stateFiles() {
         return StateFiles.of(
-                disk, parts.databases(), engine, options, parts.environment().memory());
+                disk, parts.databases(), engine, options, parts.environment().memory(), hints);
     }
 
     /**
@@ -187,6 +190,12 @@ public final class Bootstrap {
      */
     private void damaged(DamagedStoreException damage) {
         if (runtime.lifecycle().isParticipating()) {
+            try {
+                // Otherwise the next start could skip the damage, and the member would look healthy again.
+                hints.discard();
+            } catch (IOException e) {
+                damage.addSuppressed(e);
+            }
             runtime.watchdog().damaged(damage);
         }
     }
@@ -250,6 +259,7 @@ public final class Bootstrap {
                 log(WalSnapshot.START, founding.entries(), founding.hardState(), 0, membership),
                 backend,
                 files,
+                hints,
                 membership,
                 place.remotes(),
                 0,
@@ -324,6 +334,7 @@ public final class Bootstrap {
                 log(start, content.entries(), content.hardState(), applied, membership),
                 backend,
                 files,
+                hints,
                 membership,
                 List.of(),
                 start.index(),

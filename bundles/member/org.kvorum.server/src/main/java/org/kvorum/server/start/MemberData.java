@@ -5,6 +5,7 @@ import java.util.List;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.server.state.StateFiles;
@@ -19,6 +20,7 @@ import org.kvorum.server.state.StateFiles;
  * @param log the log in memory
  * @param backend the data
  * @param files the files of the state
+ * @param hints the files that make the next start faster
  * @param membership the members
  * @param remotes the members of an existing cluster that this member joins; otherwise empty
  * @param snapshotIndex the index of the last snapshot
@@ -36,6 +38,7 @@ public record MemberData(
         MemoryLog log,
         Backend backend,
         StateFiles files,
+        Hints hints,
         Membership membership,
         List<MemberInfo> remotes,
         long snapshotIndex,

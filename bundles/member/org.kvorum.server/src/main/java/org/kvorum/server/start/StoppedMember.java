@@ -15,6 +15,7 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.wal.WalException;
@@ -50,7 +51,7 @@ public final class StoppedMember implements AutoCloseable {
         this.disk = parts.environment().disk();
         this.resources = new TrackingEnvironment(parts.environment());
         this.files = StateFiles.of(
-                disk, parts.databases(), engine(), options, parts.environment().memory());
+                disk, parts.databases(), engine(), options, parts.environment().memory(), Hints.NONE);
         requireUnused(parts.environment(), member);
         if (disk.exists(lockFile(options))) {
             resources.track(disk.lock(lockFile(options)));

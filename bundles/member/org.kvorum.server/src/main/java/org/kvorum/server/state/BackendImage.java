@@ -4,15 +4,13 @@ package org.kvorum.server.state;
 import static org.kvorum.bytes.WireReader.BYTES;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.BlockFile;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.ScrubPass;
@@ -20,7 +18,6 @@ import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -30,23 +27,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Snapshot files for in-memory engines. Each file contains all buckets of a store.
  *
- * <p>A file is a sequence of blocks. Each has a big-endian {@code int} length, a checksum, and the block itself:
- * records of bucket, key and value. An empty block ends the file; without it, the file is incomplete. The checksum is a
- * CRC-32C of the log index and all blocks so far with their lengths, so zeros are no end, and a block is only valid in
- * its place.
+ * <p>It is a {@link BlockFile} whose seed is the log index. A block has records of bucket, key and value.
  */
 public record BackendImage(Disk disk, Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(BackendImage.class);
     private static final String SUFFIX = ".image";
     private static final int BLOCK_BYTES = 1 << 20;
-    private static final int BLOCK_HEADER_BYTES = 2 * Integer.BYTES;
-
-    /**
-     * Syncs after this many bytes. Otherwise a sync of the log, on the same disk, could have to wait for the whole
-     * image.
-     */
-    private static final int SYNC_BYTES = 8 << 20;
-
     private static final int RECORD = 1;
 
     /** Writes the image for the log index. After a crash, the image is either complete or does not exist. */
@@ -55,16 +41,23 @@ public record BackendImage(Disk disk, Path directory) {
         var temporary = directory.resolve("tmp" + SUFFIX);
         disk.delete(temporary);
         try (var file = disk.openForWriting(temporary)) {
-            var blocks = new BlockWriter(file, index);
+            var blocks = new BlockFile.Writer(file, index);
+            var block = new WireWriter(BLOCK_BYTES);
             for (var bucket : Bucket.all()) {
                 try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                     while (cursor.next()) {
-                        blocks.add(bucket, cursor.key(), cursor.value());
+                        block.message(RECORD, record -> record.bytes(1, Bytes.utf8(bucket.name()))
+                                .bytes(2, cursor.key())
+                                .bytes(3, cursor.value()));
+                        if (BLOCK_BYTES <= block.length()) {
+                            blocks.add(block.toBytes());
+                            block.clear();
+                        }
                     }
                 }
             }
+            blocks.add(block.toBytes());
             blocks.finish();
-            file.sync();
         }
         disk.rename(temporary, path(index));
         disk.syncDirectory(directory);
@@ -81,14 +74,6 @@ public record BackendImage(Disk disk, Path directory) {
         }
         LOG.atWarn().addKeyValue("path", path.toString()).log("the image is damaged, and is not used");
         return false;
-    }
-
-    private static int firstChecksum(long index) {
-        return Castagnoli.update(0, Bytes.bigEndian(index));
-    }
-
-    private static int nextChecksum(int before, Bytes block) {
-        return Castagnoli.update(Castagnoli.update(before, Bytes.bigEndian(block.length())), block);
     }
 
     /** Deletes all images. */
@@ -128,7 +113,7 @@ public record BackendImage(Disk disk, Path directory) {
 
     private boolean readBlocks(long index, BatchSink sink) throws IOException {
         try (var file = disk.openForReading(path(index))) {
-            var blocks = new BlockReader(index);
+            var blocks = new BlockFile.Reader(index);
             for (var block = blocks.next(file); block != null; block = blocks.next(file)) {
                 if (block.isEmpty()) {
                     return true;
@@ -150,14 +135,14 @@ public record BackendImage(Disk disk, Path directory) {
 
     private final class ImageScrub implements ScrubPass {
         private final long index;
-        private final BlockReader blocks;
+        private final BlockFile.Reader blocks;
         private long sizeBytes;
         private boolean done;
 
         /** @param index negative if there is no image */
         ImageScrub(long index) {
             this.index = index;
-            this.blocks = new BlockReader(index);
+            this.blocks = new BlockFile.Reader(index);
             this.done = index < 0;
         }
 
@@ -189,43 +174,6 @@ public record BackendImage(Disk disk, Path directory) {
         }
     }
 
-    private static final class BlockReader {
-        private long position;
-        private int crc;
-
-        BlockReader(long index) {
-            this.crc = firstChecksum(index);
-        }
-
-        /** Returns the next block, which is empty at the end; {@code null} if it is damaged. */
-        @Nullable
-        Bytes next(DiskFile file) throws IOException {
-            var header = read(file, position, BLOCK_HEADER_BYTES);
-            int length = header == null ? -1 : header.getInt();
-            var block = length < 0 ? null : read(file, position + BLOCK_HEADER_BYTES, length);
-            if (header == null || block == null) {
-                return null;
-            }
-            var body = Bytes.copyOf(block);
-            position += BLOCK_HEADER_BYTES + (long) length;
-            crc = nextChecksum(crc, body);
-            return crc == header.getInt() ? body : null;
-        }
-    }
-
-    private static @Nullable ByteBuffer read(DiskFile file, long position, int length) throws IOException {
-        if (file.size() - position < length) {
-            return null;
-        }
-        var buffer = ByteBuffer.allocate(length);
-        while (buffer.hasRemaining()) {
-            if (file.read(buffer, position + buffer.position()) < 0) {
-                return null;
-            }
-        }
-        return buffer.flip();
-    }
-
     private static WriteBatch decode(Bytes block) {
         var batch = new WriteBatch();
         var in = new WireReader(block);
@@ -245,54 +193,5 @@ public record BackendImage(Disk disk, Path directory) {
             batch.put(new Bucket(bucket.toStringUtf8()), key, value);
         }
         return batch;
-    }
-
-    private static final class BlockWriter {
-        private final DiskFile file;
-        private WireWriter block = new WireWriter(BLOCK_BYTES);
-        private long position;
-        private long synced;
-        private int crc;
-
-        BlockWriter(DiskFile file, long index) {
-            this.crc = firstChecksum(index);
-            this.file = file;
-        }
-
-        void add(Bucket bucket, Bytes key, Bytes value) throws IOException {
-            block.message(RECORD, record -> record.bytes(1, Bytes.utf8(bucket.name()))
-                    .bytes(2, key)
-                    .bytes(3, value));
-            if (BLOCK_BYTES <= block.length()) {
-                flush();
-            }
-        }
-
-        void finish() throws IOException {
-            if (0 < block.length()) {
-                flush();
-            }
-            write(Bytes.EMPTY);
-        }
-
-        private void flush() throws IOException {
-            write(block.toBytes());
-            block = new WireWriter(BLOCK_BYTES);
-        }
-
-        private void write(Bytes body) throws IOException {
-            crc = nextChecksum(crc, body);
-            var framed = ByteBuffer.allocate(BLOCK_HEADER_BYTES + body.length())
-                    .putInt(body.length())
-                    .putInt(crc)
-                    .put(body.asByteBuffer())
-                    .flip();
-            file.write(framed, position);
-            position += BLOCK_HEADER_BYTES + body.length();
-            if (SYNC_BYTES <= position - synced) {
-                file.sync();
-                synced = position;
-            }
-        }
     }
 }

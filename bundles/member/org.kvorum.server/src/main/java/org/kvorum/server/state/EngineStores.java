@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -39,8 +40,10 @@ public final class EngineStores {
     private final Path parent;
     private final long cacheBytesMax;
     private final boolean fsync;
+    private final Hints hints;
 
-    EngineStores(Disk disk, StorageEngine engine, Path parent, long cacheBytesMax, boolean fsync) {
+    EngineStores(Disk disk, StorageEngine engine, Path parent, long cacheBytesMax, boolean fsync, Hints hints) {
+        this.hints = hints;
         this.disk = disk;
         this.engine = engine.on(disk);
         this.parent = parent;
@@ -174,7 +177,7 @@ public final class EngineStores {
     /** Creates an empty store for the state at a log index. */
     Store create(long index) throws IOException {
         deleteTree(parent.resolve(name(index)));
-        return open(name(index));
+        return open(parent.resolve(name(index)), hints.unread());
     }
 
     /** Deletes all stores that are older than the one for the index. None of them may be open. */
@@ -196,7 +199,11 @@ public final class EngineStores {
     }
 
     private Store open(@Nullable Path directory) {
-        return engine.open(new StoreOptions(Objects.requireNonNull(directory), cacheBytesMax, fsync));
+        return open(Objects.requireNonNull(directory), hints);
+    }
+
+    private Store open(Path directory, Hints used) {
+        return engine.open(new StoreOptions(directory, cacheBytesMax, fsync, used));
     }
 
     private List<String> filledNewestFirst() throws IOException {

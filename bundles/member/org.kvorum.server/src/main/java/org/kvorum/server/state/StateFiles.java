@@ -10,6 +10,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.wal.WalFactory;
@@ -52,7 +53,7 @@ public final class StateFiles {
 
     /** Returns the files of a member with these settings. */
     public static StateFiles of(
-            Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options, MemoryBudget memory) {
+            Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options, MemoryBudget memory, Hints hints) {
         long cache = memory.part(Share.ENGINE_CACHE);
         return new StateFiles(
                 disk,
@@ -60,7 +61,7 @@ public final class StateFiles {
                 options.ownDirectory(),
                 databases,
                 engine,
-                each -> new EngineStores(disk, each, options.ownDirectory(), cache, options.fsync()));
+                each -> new EngineStores(disk, each, options.ownDirectory(), cache, options.fsync(), hints));
     }
 
     /** Returns the stores of the engine in use. */

@@ -42,6 +42,7 @@ import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -225,9 +226,9 @@ class SnapshotInstallerTest {
         var engine = new BboltEngine();
         // The member was killed before it could move the filled store to its place. Then an etcd has worked on the
         // received database.
-        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, false);
+        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, false, Hints.NONE);
         write(stores.create(20), 20);
-        write(engine.on(environment.disk()).open(new StoreOptions(directory.resolve("snap"), 1 << 20, false)), 30);
+        write(engine.on(environment.disk()).open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)), 30);
         var newest = stores.openNewest();
         try (var store = newest.store()) {
             assertThat(ConsistentIndex.of(store).index()).isEqualTo(30);
@@ -336,7 +337,7 @@ class SnapshotInstallerTest {
                 directory,
                 format,
                 engine,
-                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false));
+                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false, Hints.NONE));
     }
 
     /** Writes a database like one from a leader that has applied entries up to the index. */

@@ -27,6 +27,7 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
@@ -182,7 +183,7 @@ final class SnapshotsTest {
                 directory,
                 new BboltFormat(),
                 engine,
-                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false));
+                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false, Hints.NONE));
     }
 
     /** Returns snapshots at the log index 9. */

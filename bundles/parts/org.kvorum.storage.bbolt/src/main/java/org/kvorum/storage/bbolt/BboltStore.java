@@ -14,6 +14,7 @@ import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.DatabaseSize;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Scrubbed;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -46,10 +47,15 @@ final class BboltStore implements Store {
     /** The number of steps without progress, because of open views or large values, after which reclaiming stops. */
     private static final int VAIN_PIECES_MAX = 4;
 
+    /** A start reads at most one of this many pages, unless that is less than the interval of the hints. */
+    private static final int UNHINTED_DIVISOR = 32;
+
     private final DiskFile file;
     private final Path path;
     private final AutoCloseable lock;
     private final boolean fsync;
+    private final Hints hints;
+    private final boolean foundSealed;
     private final PageSpace space;
     private final OpenViews views;
     private final PageWriter writer;
@@ -61,6 +67,9 @@ final class BboltStore implements Store {
     private long end;
 
     private boolean failed;
+
+    /** The seal begins with the first batch, in which the backend takes note that another program has written. */
+    private boolean sealing;
 
     /** Whether this run of reclaiming has copied the data to the end of the file. */
     private boolean copied;
@@ -74,14 +83,17 @@ final class BboltStore implements Store {
             DiskFile file,
             Path path,
             AutoCloseable lock,
-            boolean fsync,
+            StoreOptions options,
             PageCache cache,
             PageFile state,
             PageSpace space) {
         this.file = file;
         this.path = path;
         this.lock = lock;
-        this.fsync = fsync;
+        this.fsync = options.fsync();
+        this.hints = options.hints();
+        this.foundSealed = state.meta().seal() != Meta.NO_SEAL;
+        this.sealing = foundSealed;
         this.space = space;
         this.state = state;
         this.end = state.meta().end();
@@ -90,22 +102,44 @@ final class BboltStore implements Store {
     }
 
     /**
-     * Opens the database without changing it. Reads and checks all of it: the free pages are those that no tree uses. A
+     * Opens the database without changing it. Walks all its trees: the free pages are those that no tree uses. A
      * list of free pages has no checksum, so it is neither read nor written.
      */
     static BboltStore open(DiskFile file, Path path, AutoCloseable lock, StoreOptions options) throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
         var cache = new PageCache((int) Math.min(1 << 24, cached));
         var state = PageFile.open(file, path);
-        var reader = new TreeReader(state, null);
-        var space = new PageSpace(reader.read(), reader.sums());
+        var hinted = hintedSpace(state, options.hints());
+        var space = hinted == null ? space(new TreeReader(state, null)) : hinted;
         if (state.meta().seal() == Meta.NO_SEAL) {
             LOG.atInfo()
                     .addKeyValue("path", path)
                     .log("etcd or one of its tools has written the database last, so it has no checksums;"
                             + " they begin again with its present content");
         }
-        return new BboltStore(file, path, lock, options.fsync(), cache, state.verifiedBy(reader.sums(), cache), space);
+        return new BboltStore(file, path, lock, options, cache, state.verifiedBy(space.sums(), cache), space);
+    }
+
+    /** Returns {@code null} if there is no hint that the seal confirms. */
+    private static @Nullable PageSpace hintedSpace(PageFile state, Hints hints) {
+        try {
+            var hint = PageHint.read(hints, state.meta());
+            return hint == null ? null : space(TreeReader.hinted(state, hint));
+        } catch (IOException e) {
+            LOG.atInfo()
+                    .addKeyValue("reason", e.getMessage())
+                    .log("the hint of the pages does not fit the database; reading all pages");
+            return null;
+        }
+    }
+
+    private static PageSpace space(TreeReader reader) throws IOException {
+        return new PageSpace(reader.read(), reader.sums(), reader.pagesRead());
+    }
+
+    @Override
+    public boolean isComplete() {
+        return foundSealed;
     }
 
     @Override
@@ -122,6 +156,14 @@ final class BboltStore implements Store {
         }
         if (!changes.isEmpty()) {
             commit(changes, TreeUpdate.NOWHERE);
+        }
+    }
+
+    private void saveHintIfDue() {
+        long unhinted = space.unhintedPages();
+        if (sealing && end / UNHINTED_DIVISOR <= unhinted && hints.isDue(unhinted * state.meta().pageSize())) {
+            PageHint.write(hints, space);
+            space.hinted();
         }
     }
 
@@ -257,8 +299,10 @@ final class BboltStore implements Store {
             long root = changes.isEmpty() ? state.root() : update(changes, moveFrom);
             writer.flush();
             sync();
+            sealing |= moveFrom == TreeUpdate.NOWHERE && !changes.isEmpty();
             finish(root);
             failed = false;
+            saveHintIfDue();
         } catch (IOException | UncheckedIOException e) {
             throw failure("write to", e);
         }
@@ -289,7 +333,7 @@ final class BboltStore implements Store {
     private void finish(long root) throws IOException {
         long transaction = state.meta().transaction() + 1;
         end = Math.max(end, space.end());
-        var meta = new Meta(state.meta().pageSize(), root, end, transaction, space.seal());
+        var meta = new Meta(state.meta().pageSize(), root, end, transaction, sealing ? space.seal() : Meta.NO_SEAL);
         write(meta);
         space.committed(transaction);
         state = state.after(meta);

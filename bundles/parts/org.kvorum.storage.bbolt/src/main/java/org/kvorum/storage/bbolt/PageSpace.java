@@ -14,6 +14,9 @@ import java.util.TreeMap;
  * still complete. Used by the writer only.
  */
 final class PageSpace {
+    /** About the number of pages below a branch of leaves. A start reads all of them if the branch has changed. */
+    private static final int BRANCH_WEIGHT = 256;
+
     /** The pages of the newest state. */
     private final BitSet used;
 
@@ -21,6 +24,12 @@ final class PageSpace {
     private final BitSet taken;
 
     private final PageSums sums;
+
+    /** The pages of the newest state that were written after the last {@link PageHint}. */
+    private final BitSet unhinted = new BitSet();
+
+    /** About how many pages a start has to read in spite of the last hint. */
+    private long unhintedPages;
 
     /** No page before this one is allocated. */
     private int floor;
@@ -41,8 +50,10 @@ final class PageSpace {
      *
      * @param used the pages that the trees use
      * @param sums their checksums, which this object keeps up to date
+     * @param unhintedPages how many of the pages were read to learn that
      */
-    PageSpace(BitSet used, PageSums sums) {
+    PageSpace(BitSet used, PageSums sums, long unhintedPages) {
+        this.unhintedPages = unhintedPages;
         this.sums = sums;
         this.used = used;
         used.set(0, (int) Layout.FIRST_PAGE);
@@ -70,8 +81,34 @@ final class PageSpace {
     }
 
     /** Records the checksum of an allocated page. */
-    void written(int id, int checksum) {
+    void written(int id, int pages, boolean leaf, int checksum) {
         sums.add(id, checksum);
+        unhinted.set(id);
+        unhintedPages += leaf ? pages : BRANCH_WEIGHT;
+    }
+
+    PageSums sums() {
+        return sums;
+    }
+
+    /** Returns the number of pages that a page of the newest state takes, with its overflow pages. */
+    int length(int id) {
+        int next = id + 1;
+        while (used.get(next) && !sums.has(next)) {
+            next++;
+        }
+        return next - id;
+    }
+
+    /** Returns about how many pages a start has to read in spite of the last hint. */
+    long unhintedPages() {
+        return unhintedPages;
+    }
+
+    /** Notes that a hint has all pages of the newest state. */
+    void hinted() {
+        unhinted.clear();
+        unhintedPages = 0;
     }
 
     /** Returns the total of the checksums of the newest state. */
@@ -91,6 +128,10 @@ final class PageSpace {
         var run = new Run(id, id + page.pages());
         used.clear(run.start(), run.end());
         sums.remove(id);
+        if (unhinted.get(id)) {
+            unhinted.clear(id);
+            unhintedPages -= page.leaf() ? page.pages() : BRANCH_WEIGHT;
+        }
         removing.add(run);
     }
 

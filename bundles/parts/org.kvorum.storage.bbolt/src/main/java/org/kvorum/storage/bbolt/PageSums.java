@@ -2,6 +2,7 @@
 package org.kvorum.storage.bbolt;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The checksums of the pages of a file. bbolt's pages have no room for one, so they are kept in memory, and only their
@@ -12,6 +13,9 @@ final class PageSums {
     private volatile int[] sums = new int[64];
     private long total;
 
+    /** The ids of the pages of the newest state, without their overflow pages. */
+    private final BitSet ids = new BitSet();
+
     /** Adds a page to the newest state. */
     void add(long id, int sum) {
         var known = sums;
@@ -20,12 +24,28 @@ final class PageSums {
             sums = known;
         }
         known[(int) id] = sum;
+        ids.set((int) id);
         total += Integer.toUnsignedLong(sum);
     }
 
     /** Removes a page from the newest state. Its checksum stays for the readers of older states. */
     void remove(long id) {
         total -= Integer.toUnsignedLong(sums[(int) id]);
+        ids.clear((int) id);
+    }
+
+    /** Returns the first page of the newest state from an id on; negative if there is none. Writer only. */
+    int next(int from) {
+        return ids.nextSetBit(from);
+    }
+
+    /** Returns whether a page of the newest state begins at the id. Writer only. */
+    boolean has(int id) {
+        return ids.get(id);
+    }
+
+    int of(int id) {
+        return sums[id];
     }
 
     boolean matches(Page page) {

@@ -53,11 +53,11 @@ final class PageWriter implements PageSink {
                 makeRoom(position, pageBytes);
                 int start = piece.position();
                 PageEncoder.encode(id, flags, items, piece, pageBytes);
-                space.written(id, Castagnoli.update(0, piece.array(), start, (int) bytes));
+                space.written(id, 1, true, Castagnoli.update(0, piece.array(), start, (int) bytes));
                 return id;
             }
             var buffers = PageEncoder.encode(id, flags, items, pages, pageBytes);
-            space.written(id, PageEncoder.checksum(buffers, items));
+            space.written(id, (int) pages, flags == Layout.LEAF, PageEncoder.checksum(buffers, items));
             if (pages == 1) {
                 cache.keep(Page.written(Bytes.wrap(buffers.get(0).array())));
             }

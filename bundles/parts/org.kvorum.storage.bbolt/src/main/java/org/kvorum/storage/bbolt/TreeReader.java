@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 
-/** Reads the root and the tree of each bucket in order, and checks everything. */
+/** Reads the root and the tree of each bucket in order, and checks everything that a {@link PageHint} does not know. */
 final class TreeReader {
     /**
      * The maximum depth. Branches have at least two children, so this is enough for any disk; a deeper tree is damaged.
@@ -33,11 +33,24 @@ final class TreeReader {
      */
     private final BitSet used = new BitSet();
 
+    private @Nullable PageHint hint;
+    private long pagesRead;
+
+    /** The depth of the leaves of the keys; negative until the first one was read. */
+    private int keysDepth = -1;
+
     /** Creates a reader; without a target, it only checks the file. */
     TreeReader(PageFile pages, @Nullable RecordConsumer target) {
         this.buffer = new byte[Math.max(TreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
         this.pages = pages;
         this.target = target;
+    }
+
+    /** Returns a reader that only checks, and skips the leaves that the hint knows. The file must have a seal. */
+    static TreeReader hinted(PageFile pages, PageHint hint) {
+        var reader = new TreeReader(pages, null);
+        reader.hint = hint;
+        return reader;
     }
 
     /** Receives each record. */
@@ -64,6 +77,11 @@ final class TreeReader {
         return buckets;
     }
 
+    /** Returns the number of pages that {@link #read} has not skipped. */
+    long pagesRead() {
+        return pagesRead;
+    }
+
     /** Returns the checksums of the pages, after {@link #read}. */
     PageSums sums() {
         return sums;
@@ -78,13 +96,17 @@ final class TreeReader {
      */
     private int walk(Page page, Bytes from, Bytes to, int depth, @Nullable Bucket bucket) throws IOException {
         try {
-            use(page);
+            use((int) page.id(), page.pages(), page.checksum());
+            pagesRead += page.pages();
             checkInterval(page, from, to);
             if (depth == DEPTH_MAX) {
                 throw new Damage(0, "is too deep in the tree");
             }
             if (!page.leaf()) {
-                return children(page, to, depth, bucket) + 1;
+                return skipLeaves(page, to, depth, bucket) ? 1 : children(page, to, depth, bucket) + 1;
+            }
+            if (Bucket.KEY.equals(bucket)) {
+                keysDepth = depth;
             }
             if (bucket == null) {
                 buckets(page);
@@ -95,6 +117,21 @@ final class TreeReader {
         } catch (Damage e) {
             throw pages.failure(page.id(), e);
         }
+    }
+
+    /**
+     * Takes the leaves below a branch from the hint, if it knows them. The last leaves of the keys, and those of other
+     * buckets, are always read: they change so often that their pages come back to the same places.
+     */
+    private boolean skipLeaves(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws Damage {
+        if (hint == null || !Bucket.KEY.equals(bucket) || depth + 1 != keysDepth || to.isEmpty() || !hint.knows(branch)) {
+            return false;
+        }
+        for (int i = 0; i < branch.count(); i++) {
+            long child = branch.child(i);
+            use((int) child, hint.length(child), hint.checksum(child));
+        }
+        return true;
     }
 
     /** Reads the trees below a branch. They must have the same height: a pointer that skips a level hides keys. */
@@ -138,15 +175,14 @@ final class TreeReader {
         return count;
     }
 
-    private void use(Page page) throws Damage {
-        int first = (int) page.id();
-        int next = first + page.pages();
-        int again = used.nextSetBit(first);
-        if (again >= 0 && again < next) {
-            throw new Damage(0, "is part of the tree twice");
+    private void use(int first, int length, int checksum) throws Damage {
+        for (int id = first; id < first + length; id++) {
+            if (used.get(id)) {
+                throw new Damage(0, "is part of the tree twice");
+            }
         }
-        used.set(first, next);
-        sums.add(first, page.checksum());
+        used.set(first, first + length);
+        sums.add(first, checksum);
     }
 
     private static void checkInterval(Page page, Bytes from, Bytes to) throws Damage {

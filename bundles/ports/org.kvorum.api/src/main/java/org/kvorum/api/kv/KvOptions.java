@@ -2,6 +2,7 @@
 package org.kvorum.api.kv;
 
 import java.time.Duration;
+import org.kvorum.api.storage.Hints;
 
 /**
  * How a store compacts, and how much memory it may take.
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written
  * @param historyBytesMax the size of one part of the history; the part ends with the revision that reaches it
  * @param txnAnswerBytesMax the memory for the results of a transaction, above which it gets no further ones
+ * @param hints where the store keeps a copy of its index, so that it need not read all values when it is opened
  */
 public record KvOptions(
         int compactionBatchLimit,
@@ -20,8 +22,9 @@ public record KvOptions(
         long indexBytesMax,
         long cacheBytesMax,
         long historyBytesMax,
-        long txnAnswerBytesMax) {
+        long txnAnswerBytesMax,
+        Hints hints) {
     /** etcd's defaults: 1,000 revisions, 10 ms, and no limit for the index. The other sizes fit a large heap. */
     public static final KvOptions DEFAULT =
-            new KvOptions(1000, Duration.ofMillis(10), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20);
+            new KvOptions(1000, Duration.ofMillis(10), Long.MAX_VALUE, 40L << 20, 16L << 20, 16L << 20, Hints.NONE);
 }

@@ -423,6 +423,12 @@ public final class Setting<T> {
             "scrub-interval",
             Duration.ofHours(8),
             "Time from one background check of all stored data to the next; 0 for none.");
+    public static final Setting<Long> HINT_INTERVAL_BYTES = count(
+            KVORUM,
+            "hint-interval-bytes",
+            64 << 20,
+            "Least bytes written to the store between two hint files, with which a start need not read the values; 0"
+                    + " for none, so that each start reads and checks all data.");
     public static final Setting<String> PLUGINS_DIR = text(
             KVORUM,
             "plugins-dir",

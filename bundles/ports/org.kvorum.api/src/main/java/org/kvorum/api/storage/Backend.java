@@ -51,6 +51,18 @@ public interface Backend extends AutoCloseable {
     CompletableFuture<Void> writeBehind(WriteBatch batch);
 
     /**
+     * Stores a few bytes beside the buckets, together with all earlier writes, in place of the last ones. So a store that
+     * has them descends from the state at this call. Thread-safe; completes like {@link #commit}.
+     */
+    CompletableFuture<Void> stamp(Bytes stamp);
+
+    /**
+     * Returns the {@link #stamp} that the first store had when it was opened. Empty if it had none, or if another
+     * program may have changed the store after it.
+     */
+    Bytes foundStamp();
+
+    /**
      * Keeps all writes in memory until {@link #resumeCommits}. If the backend is closed before that, they are dropped,
      * and the store is unchanged. Call it before the first write.
      */

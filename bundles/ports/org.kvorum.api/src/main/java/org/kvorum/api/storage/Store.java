@@ -38,6 +38,14 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Returns whether the engine has proved, when it opened the store, that no record is missing and that no other
+     * program has written last. If not, a start counts all records, which reads their values.
+     */
+    default boolean isComplete() {
+        return false;
+    }
+
+    /**
      * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them;
      * readers continue. Blocks for about a tenth of a second. Open views may prevent space from being reclaimed.
      *

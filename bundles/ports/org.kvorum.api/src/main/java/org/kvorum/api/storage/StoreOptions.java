@@ -9,5 +9,11 @@ import java.nio.file.Path;
  * @param directory the directory, which contains only this store
  * @param cacheBytesMax the maximum memory for its cache, in bytes
  * @param fsync whether writes are forced to disk; {@code false} only with {@code --unsafe-no-fsync}
+ * @param hints where the engine may keep what saves it from reading the whole store when it opens it
  */
-public record StoreOptions(Path directory, long cacheBytesMax, boolean fsync) {}
+public record StoreOptions(Path directory, long cacheBytesMax, boolean fsync, Hints hints) {
+    /** Creates settings without hints. */
+    public StoreOptions(Path directory, long cacheBytesMax, boolean fsync) {
+        this(directory, cacheBytesMax, fsync, Hints.NONE);
+    }
+}
