@@ -25,7 +25,7 @@ import org.kvorum.bytes.Bytes;
  * another index than that of the store are obsolete. Protected by the engine lock.
  */
 final class Accounts {
-    static final Bucket BUCKET = new Bucket("kvorum");
+    static final Bucket BUCKET = Bucket.LOCAL;
     static final long ELEMENT_HEADER = 16;
 
     /** Two meta pages, one page for the list of free pages, and one for the old version of a copied page. */

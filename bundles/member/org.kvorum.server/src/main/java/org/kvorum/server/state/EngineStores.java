@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
@@ -29,7 +29,7 @@ import org.kvorum.api.storage.StoreOptions;
  * deleted.
  *
  * <p>The store of the engine {@code bbolt} is {@code member/snap/db}, where etcd expects its database. A filled store
- * is moved there when it is complete.
+ * is moved there when it is complete. A received database is not copied: the engine adopts it, and it is renamed.
  */
 public final class EngineStores {
     /** The name of the file in which an engine for the database of etcd keeps a store. */
@@ -84,7 +84,7 @@ public final class EngineStores {
         deleteWhole(parent.resolve(name));
     }
 
-    /** An open store and the name of its directory. */
+    /** An open store and the name of its directory, or of its file if it was adopted. */
     public record Named(Store store, String name) {}
 
     /** Opens the newest complete store, or creates one if there is none. The others stay until {@link #keepOnly}. */
@@ -106,7 +106,7 @@ public final class EngineStores {
                 return new Named(store, name);
             }
         }
-        return new Named(isOfEtcd() ? open(databaseOfEtcd(parent).getParent()) : open(engine.name()), engine.name());
+        return new Named(isOfEtcd() ? open(directoryOfEtcd()) : open(engine.name()), engine.name());
     }
 
     /**
@@ -119,8 +119,49 @@ public final class EngineStores {
                 : disk.list(directory).isEmpty();
     }
 
+    /**
+     * Opens a received database in place, if the engine can. Its name is that of the file, which must be next to etcd's
+     * database. Call {@link #takeOver} before the state changes.
+     */
+    Optional<Named> adopt(Path received) {
+        return isOfEtcd()
+                ? engine.adopt(received, new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync, hints.unread()))
+                        .map(store -> new Named(store, String.valueOf(received.getFileName())))
+                : Optional.empty();
+    }
+
+    /**
+     * Makes a store from {@link #adopt} the one that a start finds; does nothing for other stores. The replaced one may
+     * be open, and stays readable until it is closed.
+     *
+     * <p>etcd needs either the received file or its own database with the snapshot's index. The rename is atomic, so
+     * one of them exists at any time.
+     */
+    void takeOver(String name) throws IOException {
+        if (ReceivedDatabases.isName(name)) {
+            disk.rename(directoryOfEtcd().resolve(name), databaseOfEtcd(parent));
+            disk.syncDirectory(directoryOfEtcd());
+            // The store of an engine switch that has not been moved yet must never replace this one.
+            for (var older : filledNewestFirst()) {
+                deleteTree(parent.resolve(older));
+            }
+        }
+    }
+
+    private Path directoryOfEtcd() {
+        return Objects.requireNonNull(databaseOfEtcd(parent).getParent());
+    }
+
     /** Deletes all other stores, which must be closed. */
     public void keepOnly(String kept) throws IOException {
+        if (ReceivedDatabases.isName(kept)) {
+            takeOver(kept);
+            return;
+        }
+        if (isOfEtcd()) {
+            // The process may have been killed between the rename and the sync of takeOver.
+            disk.syncDirectory(directoryOfEtcd());
+        }
         for (var name : filledNewestFirst()) {
             if (!name.equals(kept)) {
                 deleteTree(parent.resolve(name));
@@ -158,7 +199,7 @@ public final class EngineStores {
         if (!isOfEtcd() || !disk.exists(database)) {
             return 0;
         }
-        try (var store = open(database.getParent())) {
+        try (var store = open(directoryOfEtcd())) {
             return ConsistentIndex.of(store).index();
         }
     }
@@ -198,8 +239,8 @@ public final class EngineStores {
         return open(parent.resolve(name));
     }
 
-    private Store open(@Nullable Path directory) {
-        return open(Objects.requireNonNull(directory), hints);
+    private Store open(Path directory) {
+        return open(directory, hints);
     }
 
     private Store open(Path directory, Hints used) {
@@ -243,7 +284,7 @@ public final class EngineStores {
         var target = databaseOfEtcd(parent);
         if (disk.exists(filled)) {
             disk.rename(filled, target);
-            disk.syncDirectory(Objects.requireNonNull(target.getParent()));
+            disk.syncDirectory(directoryOfEtcd());
         }
         deleteTree(parent.resolve(name));
     }

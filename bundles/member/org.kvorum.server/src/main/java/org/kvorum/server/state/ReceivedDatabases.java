@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The database files that leaders have sent. Each file name contains the log index of the state in it. Also fills
- * stores from them. All methods block.
+ * The database files that leaders have sent. Each file name contains the log index of the state in it. Also makes
+ * stores of them. All methods block.
  *
  * @param engineStores returns the stores of the engine in use
  */
@@ -43,9 +43,11 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     }
 
     /**
-     * Fills a new store from the file for a log index. The data is on disk when this returns, if the engine is durable.
+     * Makes a store of the file for a log index: the engine adopts the file if it can, otherwise a new store is filled.
+     * The data is on disk when this returns, if the engine is durable. Pass the name to {@link EngineStores#takeOver}
+     * or {@link EngineStores#keepOnly} before the state changes.
      */
-    Store load(ConsistentIndex at) throws IOException {
+    EngineStores.Named load(ConsistentIndex at) throws IOException {
         var path = path(at.index());
         if (!disk.exists(path)) {
             throw new SnapshotException("failed to find database snapshot file (snap: snapshot file doesn't exist): "
@@ -53,6 +55,57 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         }
         LOG.atInfo().addKeyValue("path", path.toString()).log("applying snapshot: reading the received database");
         var stores = engineStores.get();
+        var adopted = stores.adopt(path);
+        if (adopted.isEmpty()) {
+            return new EngineStores.Named(fill(stores, at, path), stores.name(at.index()));
+        }
+        var store = adopted.get().store();
+        try {
+            adjust(store, at, path);
+        } catch (IOException | RuntimeException | Error e) {
+            store.close();
+            throw e;
+        }
+        LOG.atInfo().addKeyValue("path", path.toString()).log("adopted the received database");
+        return adopted.get();
+    }
+
+    /**
+     * Gives an adopted file the index of the snapshot, and deletes what describes the sender's store. This is one
+     * transaction, after which the file is still a valid received database.
+     */
+    private static void adjust(Store store, ConsistentIndex at, Path path) throws SnapshotException {
+        var changes = new WriteBatch();
+        try (var view = store.view();
+                var foreign = view.cursor(Bucket.LOCAL, Bytes.EMPTY, Bytes.EMPTY)) {
+            var found = ConsistentIndex.of(view);
+            requireIndex(found.index(), view.get(Bucket.META, STORAGE_VERSION) != null, at, path);
+            if (!found.equals(at)) {
+                at.writeTo(changes);
+            }
+            while (foreign.next()) {
+                changes.delete(Bucket.LOCAL, foreign.key().compact());
+            }
+        }
+        if (0 < changes.size()) {
+            store.write(changes);
+        }
+    }
+
+    /**
+     * Refuses a file with the state at another index.
+     *
+     * @param exact whether the sender stores the index of every entry, as etcd does from 3.6 on
+     */
+    private static void requireIndex(long found, boolean exact, ConsistentIndex at, Path path)
+            throws SnapshotException {
+        if (at.index() < found || (exact && at.index() != found)) {
+            throw new SnapshotException(
+                    "the database in " + path + " holds the state at log index " + found + ", not at " + at.index());
+        }
+    }
+
+    private Store fill(EngineStores stores, ConsistentIndex at, Path path) throws IOException {
         var store = stores.create(at.index());
         boolean whole = false;
         try {
@@ -76,7 +129,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     /** Deletes the files up to the index. Call this when a newer state is on disk. */
     public void deleteUpTo(long index) throws IOException {
         for (var name : disk.list(directory)) {
-            if (name.length() == NAME_LENGTH && name.endsWith(SUFFIX) && name.compareTo(name(index)) <= 0) {
+            if (isName(name) && name.compareTo(name(index)) <= 0) {
                 disk.delete(directory.resolve(name));
             }
         }
@@ -91,14 +144,16 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         return HexFormat.of().toHexDigits(index) + SUFFIX;
     }
 
+    /** Returns whether the name is that of a received database. */
+    static boolean isName(String name) {
+        return name.length() == NAME_LENGTH && name.endsWith(SUFFIX);
+    }
+
     /** Writes records to the store, and the consistent index last, because it marks the store as complete. */
     private static final class Filling {
         private final Store store;
         private long found;
-
-        /** Whether the sender stores the index of every entry, as etcd does from 3.6 on. */
         private boolean exact;
-
         private long records;
 
         Filling(Store store) {
@@ -129,10 +184,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         }
 
         void finish(ConsistentIndex at, Path path) throws SnapshotException {
-            if (at.index() < found || (exact && at.index() != found)) {
-                throw new SnapshotException("the database in " + path + " holds the state at log index " + found
-                        + ", not at " + at.index());
-            }
+            requireIndex(found, exact, at, path);
             var last = new WriteBatch();
             at.writeTo(last);
             store.write(last);

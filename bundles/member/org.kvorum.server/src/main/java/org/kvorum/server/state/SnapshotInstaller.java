@@ -9,6 +9,7 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Snapshot;
 import org.slf4j.Logger;
@@ -17,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the state of the state machine with a received database.
  *
- * <p>The log already contains the snapshot record. A new store is filled while the old one is still open, and then
- * replaces it in one step. After a crash before that, the next start repeats this with the same file.
+ * <p>The log already contains the snapshot record. The new store is adopted or filled while the old one is still
+ * open, and then replaces it in one step. After a crash before that, the next start repeats this with the same file.
  */
 public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
@@ -73,7 +74,7 @@ public final class SnapshotInstaller {
 
     private void prepare(Snapshot snapshot, Consumer<CompletableFuture<Void>> installed) throws IOException {
         failPoints.reach(FailPoint.APPLY_BEFORE_OPEN_SNAPSHOT);
-        var store = files.received().load(new ConsistentIndex(snapshot.index(), snapshot.term()));
+        var store = load(snapshot);
         failPoints.reach(FailPoint.APPLY_AFTER_OPEN_SNAPSHOT);
         var successor = state.backend().prepare(store);
         KvStore.Successor index;
@@ -93,9 +94,20 @@ public final class SnapshotInstaller {
         successor.close();
     }
 
+    /** Returns the new store, which a start would find from now on. */
+    private Store load(Snapshot snapshot) throws IOException {
+        var loaded = files.received().load(new ConsistentIndex(snapshot.index(), snapshot.term()));
+        try {
+            files.stores().takeOver(loaded.name());
+        } catch (IOException | RuntimeException | Error e) {
+            loaded.store().close();
+            throw e;
+        }
+        return loaded.store();
+    }
+
     /**
-     * Closes a filled store that is not in use yet. Call after the apply loop has stopped. The next start fills the
-     * store again.
+     * Closes a new store that is not in use yet. Call after the apply loop has stopped. The next start finds it.
      */
     public void close() {
         Backend.Successor lost;

@@ -144,8 +144,8 @@ public final class StateFiles {
     }
 
     private Found load(WalSnapshot snapshot) throws IOException {
-        var filled = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
-        return new Found(filled, stores.name(snapshot.index()), snapshot.index());
+        var loaded = received.load(new ConsistentIndex(snapshot.index(), snapshot.term()));
+        return new Found(loaded.store(), loaded.name(), snapshot.index());
     }
 
     /** Fills a store from the newest complete image; it stays empty if there is none. */

@@ -212,7 +212,7 @@ class SnapshotInstallerTest {
             state.write(1, 10);
         }
         receive(20, 0);
-        files(new XodusEngine()).received().load(new ConsistentIndex(20, 1)).close();
+        files(new XodusEngine()).received().load(new ConsistentIndex(20, 1)).store().close();
         assertThat(directory.resolve("xodus")).exists();
         try (var state = new State("xodus")) {
             assertThat(state.backend.consistentIndex()).isEqualTo(20);

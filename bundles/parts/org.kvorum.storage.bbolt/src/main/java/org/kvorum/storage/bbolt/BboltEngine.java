@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
@@ -63,13 +64,25 @@ public final class BboltEngine implements StorageEngine {
 
     @Override
     public Store open(StoreOptions options) {
+        return openFile(options.directory().resolve(FILE), options);
+    }
+
+    @Override
+    public Optional<Store> adopt(Path database, StoreOptions options) {
+        return Optional.of(openFile(database, options));
+    }
+
+    /** Opens the file of the directory, which is created if it is missing, or a file that will replace it. */
+    private Store openFile(Path file, StoreOptions options) {
         if (disk == null) {
             throw new IllegalStateException("the engine " + ENGINE + " has no disk: call on(disk) before open");
         }
-        var file = options.directory().resolve(FILE);
+        var place = options.directory().resolve(FILE);
         try {
-            create(disk, options.directory());
-            return openLocked(disk, file, options);
+            if (file.equals(place)) {
+                create(disk, options.directory());
+            }
+            return openLocked(disk, file, place, options);
         } catch (DiskLockedException e) {
             throw new StorageException(
                     "cannot open the database " + file + ": another process, or this one, has it open; stop that first",
@@ -80,7 +93,8 @@ public final class BboltEngine implements StorageEngine {
                             + ": permission denied; the data directory and all files in it must belong to the user of this process",
                     e);
         } catch (SnapshotException e) {
-            throw new DamagedStoreException("cannot open the database " + e.getMessage(), e);
+            var opened = file.equals(place) ? "the database " : file + " as the database ";
+            throw new DamagedStoreException("cannot open " + opened + e.getMessage(), e);
         } catch (IOException e) {
             throw new StorageException(
                     "cannot open the database " + file + " (" + e.getMessage()
@@ -89,13 +103,18 @@ public final class BboltEngine implements StorageEngine {
         }
     }
 
-    static Store openLocked(Disk disk, Path path, StoreOptions options) throws IOException {
+    /**
+     * Locks a file and opens it.
+     *
+     * @param place the name of the file in messages
+     */
+    static Store openLocked(Disk disk, Path path, Path place, StoreOptions options) throws IOException {
         var lock = disk.lock(path);
         @Nullable DiskFile file = null;
         @Nullable Store store = null;
         try {
             file = disk.openForWriting(path);
-            store = BboltStore.open(file, path, lock, options);
+            store = BboltStore.open(file, place, lock, options);
             return store;
         } finally {
             if (store == null) {

@@ -51,6 +51,6 @@ public final class BboltFormat implements SnapshotFormat {
         if (!disk.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
-        return BboltEngine.openLocked(disk, file, new StoreOptions(file, cacheBytesMax, false));
+        return BboltEngine.openLocked(disk, file, file, new StoreOptions(file, cacheBytesMax, false));
     }
 }

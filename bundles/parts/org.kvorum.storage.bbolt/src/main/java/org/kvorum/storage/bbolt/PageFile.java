@@ -85,13 +85,9 @@ final class PageFile {
         if (cached != null) {
             return cached;
         }
-        try {
-            var page = checked(id, extended(Bytes.EMPTY, id * meta.pageSize(), meta.pageSize()));
-            cache.offer(page);
-            return page;
-        } catch (Damage e) {
-            throw failure(id, e);
-        }
+        var page = pageIn(id, extended(Bytes.EMPTY, id * meta.pageSize(), meta.pageSize()));
+        cache.offer(page);
+        return page;
     }
 
     /** Reads a page like {@link #read(long)}, but a leaf is read into the array, and is not cached. */
@@ -100,7 +96,8 @@ final class PageFile {
         if (cached != null) {
             return cached;
         }
-        var page = readBlock(id, 1, buffer).get(0);
+        fill(source, file, ByteBuffer.wrap(buffer, 0, meta.pageSize()), id * meta.pageSize());
+        var page = pageIn(id, Bytes.wrap(buffer, 0, meta.pageSize()));
         if (page.leaf()) {
             return page;
         }
@@ -109,20 +106,27 @@ final class PageFile {
         return kept;
     }
 
-    /** Reads successive pages into the array at once, and checks them, without caching them. */
-    List<Page> readBlock(long first, int count, byte[] buffer) throws IOException {
+    /** Reads a block into the array at once, and checks its pages, without caching them. */
+    List<Page> read(Block block, byte[] buffer) throws IOException {
         int pageSize = meta.pageSize();
-        fill(source, file, ByteBuffer.wrap(buffer, 0, count * pageSize), first * pageSize);
-        var block = Bytes.wrap(buffer);
-        var pages = new ArrayList<Page>(count);
-        for (int i = 0; i < count; i++) {
-            try {
-                pages.add(checked(first + i, block.slice(i * pageSize, (i + 1) * pageSize)));
-            } catch (Damage e) {
-                throw failure(first + i, e);
-            }
+        int length = block.pages() * pageSize;
+        long first = block.id(0);
+        fill(source, file, ByteBuffer.wrap(buffer, 0, length), first * pageSize);
+        var pages = new ArrayList<Page>(block.count());
+        for (int i = 0; i < block.count(); i++) {
+            int start = (int) (block.id(i) - first) * pageSize;
+            pages.add(pageIn(block.id(i), Bytes.wrap(buffer, start, length - start)));
         }
         return pages;
+    }
+
+    /** Returns the checked page that begins with these bytes of the file. */
+    private Page pageIn(long id, Bytes bytes) throws IOException {
+        try {
+            return checked(id, bytes);
+        } catch (Damage e) {
+            throw failure(id, e);
+        }
     }
 
     /** Returns the bucket with the name, if it exists. */
@@ -177,7 +181,7 @@ final class PageFile {
             throw new Damage(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
         }
         if (header.count() == 0) {
-            checkEmpty(bytes);
+            checkEmpty(bytes.slice(0, meta.pageSize()));
         }
         var whole = extended(bytes, start, (int) end);
         if (sums == null) {

@@ -174,8 +174,8 @@ final class TreeCursor {
     }
 
     /**
-     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they are
-     * successive.
+     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they lie
+     * close together.
      */
     private Page leafBelow(Branch branch) throws IOException {
         long id = branch.page.child(branch.next);
@@ -185,17 +185,14 @@ final class TreeCursor {
         successive++;
         if (block.isEmpty()) {
             int last = to.isEmpty() ? branch.page.count() - 1 : branch.page.childFor(to);
-            int max = Math.min(BLOCK_BYTES_MAX / pages.meta().pageSize(), successive / 2);
-            int count = 1;
-            while (count < max && branch.next + count <= last && branch.page.child(branch.next + count) == id + count) {
-                count++;
-            }
-            if (count == 1) {
+            int pageSize = pages.meta().pageSize();
+            int countMax = Math.max(1, Math.min(last + 1 - branch.next, successive / 2));
+            var next = Block.of(pages, branch.page, branch.next, countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
+            if (next.count() == 1) {
                 // may be in the cache
                 return read(id);
             }
-            block.addAll(pages.readBlock(
-                    id, count, buffer == null ? new byte[count * pages.meta().pageSize()] : buffer));
+            block.addAll(pages.read(next, buffer == null ? new byte[next.pages() * pageSize] : buffer));
         }
         return block.remove();
     }

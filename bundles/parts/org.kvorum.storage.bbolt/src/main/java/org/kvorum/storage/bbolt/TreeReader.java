@@ -145,7 +145,8 @@ final class TreeReader {
             }
             boolean dropped = bucket != null && target == null;
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
-                block.addAll(pages.readBlock(child, successive(branch, i), buffer));
+                int pagesMax = buffer.length / pages.meta().pageSize();
+                block.addAll(pages.read(Block.of(pages, branch, i, branch.count() - i, pagesMax), buffer));
             }
             var page = block.isEmpty() ? pages.read(child) : block.remove();
             if (!page.leaf() && i > 0 && height == 0) {
@@ -162,17 +163,6 @@ final class TreeReader {
 
     private static Damage otherHeight(Page branch, int child) {
         return new Damage(branch.elementAt(child) + 8, "child " + child + " has another height than the one before");
-    }
-
-    /** Returns how many children from this one on follow each other in the file and fit into the buffer. */
-    private int successive(Page branch, int first) {
-        int max = Math.min(buffer.length / pages.meta().pageSize(), branch.count() - first);
-        long id = branch.child(first);
-        int count = 1;
-        while (count < max && branch.child(first + count) == id + count && pages.contains(id + count)) {
-            count++;
-        }
-        return count;
     }
 
     private void use(int first, int length, int checksum) throws Damage {

@@ -39,6 +39,9 @@ public record Bucket(String name) {
     /** Roles by name. */
     public static final Bucket AUTH_ROLES = new Bucket("authRoles");
 
+    /** The backend's records about one store, such as its counters. Not part of the state, nor of {@link #all}. */
+    public static final Bucket LOCAL = new Bucket("kvorum");
+
     /** Written out, because the generated methods are slow at their first use, which is the first write. */
     @Override
     public int hashCode() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.storage;
 
+import java.nio.file.Path;
+import java.util.Optional;
 import org.kvorum.api.env.Disk;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -40,4 +42,16 @@ public interface StorageEngine {
      *     to do
      */
     Store open(StoreOptions options);
+
+    /**
+     * Checks a database file of etcd completely, and opens it in place as a store. Only an engine that keeps its store
+     * in such a file can do that; the default returns empty, and the member then copies the records into a new store.
+     *
+     * @param options its directory is the one into which the caller moves the file, while the store is open
+     * @throws DamagedStoreException if the file is damaged
+     * @throws StorageException if it cannot be opened
+     */
+    default Optional<Store> adopt(Path database, StoreOptions options) {
+        return Optional.empty();
+    }
 }
