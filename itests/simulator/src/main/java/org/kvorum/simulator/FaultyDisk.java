@@ -24,7 +24,7 @@ final class FaultyDisk {
             return switch (this) {
                 case ALL -> true;
                 case LOG -> path.toString().contains("wal");
-                case DATABASE -> path.endsWith("db");
+                case DATABASE -> path.endsWith("db") || path.toString().endsWith(".snap.db");
             };
         }
     }

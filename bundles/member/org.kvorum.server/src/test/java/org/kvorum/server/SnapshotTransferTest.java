@@ -64,10 +64,12 @@ class SnapshotTransferTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"xodus", "memory"})
+    @ValueSource(strings = {"xodus", "memory", "bbolt"})
     void newLearnerReceivesTheDatabase(String engine) throws Exception {
         try (var cluster = cluster(engine).found("a")) {
             putMany(cluster.leader(), "k", 300, 0);
+            // Before its first snapshot, the leader would send its log.
+            awaitFile("a", ".*\\.snap");
             get(cluster.leader().cluster().addMember(List.of(cluster.url("b")), true, Caller.process()));
             var learner = cluster.join("b");
             awaitSame(cluster);
@@ -121,11 +123,15 @@ class SnapshotTransferTest {
         }
     }
 
-    private void awaitDatabase(String name) throws Exception {
+    private void awaitDatabase(String name) {
+        awaitFile(name, "xodus-[0-9a-f]{16}|[0-9a-f]{16}\\.snap\\.db|db");
+    }
+
+    private void awaitFile(String name, String pattern) {
         await(() -> {
             try (var files = Files.walk(directory.resolve(name))) {
                 return files.map(file -> String.valueOf(file.getFileName()))
-                        .anyMatch(file -> file.matches("xodus-[0-9a-f]{16}|[0-9a-f]{16}\\.snap\\.db|db"));
+                        .anyMatch(file -> file.matches(pattern));
             } catch (IOException | UncheckedIOException moved) {
                 // The member moves its new store while this method lists the files.
                 return false;

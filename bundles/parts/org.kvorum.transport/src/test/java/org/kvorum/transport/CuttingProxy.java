@@ -24,6 +24,7 @@ final class CuttingProxy implements AutoCloseable {
     final AtomicInteger accepted = new AtomicInteger();
     final AtomicLong passed = new AtomicLong();
     private volatile boolean refusing;
+    private volatile long connectionBytesMax = Long.MAX_VALUE;
 
     CuttingProxy(int targetPort) throws IOException {
         this.targetPort = targetPort;
@@ -41,6 +42,11 @@ final class CuttingProxy implements AutoCloseable {
     void cut() {
         sockets.forEach(CuttingProxy::close);
         sockets.clear();
+    }
+
+    /** Closes each connection when it has carried more than this in one direction. */
+    void cutAfter(long bytes) {
+        connectionBytesMax = bytes;
     }
 
     /** Closes all connections and, while it is on, refuses new ones. */
@@ -88,7 +94,9 @@ final class CuttingProxy implements AutoCloseable {
         try {
             var in = from.getInputStream();
             var out = to.getOutputStream();
-            for (int count = in.read(buffer); 0 <= count; count = in.read(buffer)) {
+            long carried = 0;
+            for (int count = in.read(buffer); 0 <= count && carried <= connectionBytesMax; count = in.read(buffer)) {
+                carried += count;
                 waitAtGate(count);
                 out.write(buffer, 0, count);
             }

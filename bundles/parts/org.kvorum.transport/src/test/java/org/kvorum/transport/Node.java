@@ -117,6 +117,11 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
                 "http://127.0.0.1:0");
     }
 
+    /** Starts a node whose timeouts, and all times that follow from them, are short. */
+    static Node hasty(long id, Path directory) throws IOException {
+        return new Node(id, directory, Duration.ofMillis(25), List.of());
+    }
+
     static Node advertising(long id, Path directory, String url) throws IOException {
         return new Node(id, directory, TIMEOUT, List.of(url));
     }

@@ -3,8 +3,12 @@ package org.kvorum.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +28,7 @@ import org.kvorum.raft.Snapshot;
 
 final class SnapshotTransferTest {
     private static final long INDEX = 0x1234;
+    private static final String NAME = "0000000000001234.snap.db";
     private static final long BIG = 50 << 20;
 
     @TempDir
@@ -47,7 +52,7 @@ final class SnapshotTransferTest {
             }
             assertThat(a.snapshots).containsExactly(true);
             assertThat(database.closed).hasValue(1);
-            var file = b.snapDirectory.resolve("0000000000001234.snap.db");
+            var file = b.snapDirectory.resolve(NAME);
             assertThat(Files.size(file)).isEqualTo(BIG);
             assertThat(checksum(file)).isEqualTo(checksum(new Database(BIG, BIG)));
             assertThat(a.failures).isEmpty();
@@ -56,8 +61,9 @@ final class SnapshotTransferTest {
 
     @Test
     void anIncompleteDatabaseIsRefused() throws IOException {
+        var b = Node.start(0xb, directory);
         try (var a = Node.start(0xa, directory);
-                var b = Node.start(0xb, directory)) {
+                b) {
             Node.connect(a, b);
             a.reach(b);
             b.forget();
@@ -66,24 +72,77 @@ final class SnapshotTransferTest {
             Await.until("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.closed).hasValue(1);
+        }
+        assertNothingKept(b);
+    }
+
+    @Test
+    void aTransferThatBreaksSeveralTimesGoesOnWhereItWas() throws IOException {
+        try (var a = Node.patient(0xa, directory);
+                var b = Node.patient(0xb, directory);
+                var toB = new CuttingProxy(b.port())) {
+            toB.cutAfter(BIG / 5);
+            a.transport.addPeer(b.id, List.of(toB.url()));
+            var database = new Database(BIG, BIG);
+            a.transport.sendSnapshot(snapshot(a, b), database);
+            Await.until("the outcome is told", () -> !a.snapshots.isEmpty());
+            assertThat(a.snapshots).containsExactly(true);
+            assertThat(database.rewound).hasValueGreaterThan(2);
+            assertThat(database.closed).hasValue(1);
+            assertThat(b.messages).containsExactly(snapshot(a, b));
+            assertThat(names(b.snapDirectory)).containsExactly(NAME);
+            assertThat(checksum(b.snapDirectory.resolve(NAME))).isEqualTo(checksum(new Database(BIG, BIG)));
+        }
+    }
+
+    @Test
+    void partsOfDifferentDatabasesAreRefused() throws IOException {
+        try (var a = Node.patient(0xa, directory);
+                var b = Node.patient(0xb, directory);
+                var toB = new CuttingProxy(b.port())) {
+            toB.cutAfter(BIG / 2);
+            a.transport.addPeer(b.id, List.of(toB.url()));
+            var database = new Database(BIG, BIG);
+            database.fickle = true;
+            a.transport.sendSnapshot(snapshot(a, b), database);
+            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            assertThat(a.snapshots).containsExactly(false);
+            assertThat(database.rewound).hasPositiveValue();
             assertNothingKept(b);
         }
     }
 
     @Test
-    void aBrokenConnectionLeavesNoFiles() throws IOException {
-        try (var a = Node.patient(0xa, directory);
+    void senderReleasesTheDatabaseIfThePeerStaysAway() throws IOException {
+        try (var a = Node.hasty(0xa, directory);
                 var b = Node.patient(0xb, directory);
                 var toB = new CuttingProxy(b.port())) {
+            toB.refuse(true);
             a.transport.addPeer(b.id, List.of(toB.url()));
             var database = new Database(BIG, BIG);
             a.transport.sendSnapshot(snapshot(a, b), database);
-            Await.until("some of it has passed", () -> toB.passed.get() > 2 << 20);
-            toB.refuse(true);
             Await.until("the failure is told", () -> !a.snapshots.isEmpty());
             assertThat(a.snapshots).containsExactly(false);
             assertThat(database.closed).hasValue(1);
-            assertNothingKept(b);
+        }
+    }
+
+    @Test
+    void transferFailsAtOnceIfThePeerCannotResume() throws IOException {
+        // Like etcd, it has nothing for the question after the break.
+        var peer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        peer.createContext("/raft/snapshot", HttpExchange::close);
+        peer.start();
+        try (var a = Node.patient(0xa, directory)) {
+            a.transport.addPeer(0xb, List.of("http://127.0.0.1:" + peer.getAddress().getPort()));
+            var database = new Database(BIG, BIG);
+            a.transport.sendSnapshot(new Message.InstallSnapshot(0xb, a.id, 1, Snapshot.EMPTY), database);
+            Await.until("the failure is told", () -> !a.snapshots.isEmpty());
+            assertThat(a.snapshots).containsExactly(false);
+            assertThat(database.rewound).hasValue(0);
+            assertThat(database.closed).hasValue(1);
+        } finally {
+            peer.stop(0);
         }
     }
 
@@ -230,6 +289,9 @@ final class SnapshotTransferTest {
         }
 
         @Override
+        public void rewind() {}
+
+        @Override
         public void close() {
             closed.incrementAndGet();
         }
@@ -240,6 +302,11 @@ final class SnapshotTransferTest {
         private final long size;
         private final long actual;
         private long position;
+
+        /** Whether it has other bytes after each rewind. */
+        volatile boolean fickle;
+
+        final AtomicInteger rewound = new AtomicInteger();
         final AtomicInteger closed = new AtomicInteger();
 
         Database(long size, long actual) {
@@ -258,11 +325,18 @@ final class SnapshotTransferTest {
                 return -1;
             }
             int count = (int) Math.min(target.remaining(), actual - position);
+            int shift = fickle ? rewound.get() : 0;
             for (int i = 0; i < count; i++) {
-                target.put((byte) (position * 31 + (position >> 8)));
+                target.put((byte) (position * 31 + (position >> 8) + shift));
                 position++;
             }
             return count;
+        }
+
+        @Override
+        public void rewind() {
+            position = 0;
+            rewound.incrementAndGet();
         }
 
         @Override

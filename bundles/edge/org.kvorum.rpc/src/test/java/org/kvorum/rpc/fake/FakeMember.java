@@ -687,6 +687,11 @@ public final class FakeMember
         }
 
         @Override
+        public void rewind() {
+            content.rewind();
+        }
+
+        @Override
         public void close() {
             open.decrementAndGet();
         }

@@ -76,6 +76,11 @@ public record DatabaseImages(StateLoops loops, Backend backend, Membership membe
         }
 
         @Override
+        public void rewind() {
+            image.rewind();
+        }
+
+        @Override
         public void close() {
             if (!closed) {
                 closed = true;

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the database to members that need log entries which this member has already deleted. It sends the currently
- * applied state, which is newer than the snapshot that Raft has requested. During the transfer, and for a while
+ * applied state, which is newer than the snapshot that Raft has requested. During the transfer, its breaks, and a while
  * afterwards, the log keeps the entries after that state. Otherwise the receiver would soon need the next snapshot.
  */
 public final class SnapshotSender {
@@ -156,6 +156,11 @@ public final class SnapshotSender {
         @Override
         public int read(ByteBuffer target) {
             return image.read(target);
+        }
+
+        @Override
+        public void rewind() {
+            image.rewind();
         }
 
         @Override

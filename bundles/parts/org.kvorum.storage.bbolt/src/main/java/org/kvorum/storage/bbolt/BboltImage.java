@@ -17,14 +17,16 @@ final class BboltImage implements SnapshotImage {
     static final long TRANSACTION = 2;
 
     private final Meta meta;
-    private final PageOutput output;
+    private final StoreView view;
+    private final List<Bucket> buckets;
+    private PageOutput output = new PageOutput(false);
     private @Nullable BucketWalk walk;
 
     private BboltImage(Meta meta, StoreView view, List<Bucket> buckets) {
         this.meta = meta;
-        this.output = new PageOutput(false);
-        this.walk = new BucketWalk(view, buckets, output);
-        output.meta(meta);
+        this.view = view;
+        this.buckets = buckets;
+        rewind();
     }
 
     /** Creates the image after a first pass that only counts pages. */
@@ -61,6 +63,14 @@ final class BboltImage implements SnapshotImage {
         }
         int count = before - target.remaining();
         return count == 0 && before > 0 ? -1 : count;
+    }
+
+    @Override
+    public void rewind() {
+        close();
+        output = new PageOutput(false);
+        output.meta(meta);
+        walk = new BucketWalk(view, buckets, output);
     }
 
     /** Produces pages until some are ready; returns {@code false} at the end. */

@@ -1,68 +1,53 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.peer;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpClientCodec;
-import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.raft.Message;
-import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.Defects;
-import org.kvorum.sockets.FailedWrites;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
+import org.kvorum.transport.net.ResumeMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Sends a snapshot to a peer, in one request with the message and the database. The file loop reads one piece at a
- * time, only when the connection has room. So a database of any size needs little memory.
+ * Sends a snapshot to a peer. If the connection breaks, the upload keeps the database, asks the peer how much it has,
+ * and goes on from there; see {@link ResumeMessage}. Loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
-final class SnapshotUpload {
+final class SnapshotUpload implements SnapshotRequest.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotUpload.class);
-    private static final int PIECE_BYTES = 256 << 10;
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
 
-    /** The receiver reads the whole database before it answers, at least this fast. */
-    private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
+    /** The database keeps a view open, and entries in the log. So no peer may prolong a transfer forever. */
+    private static final int BREAKS_MAX = 50;
+
+    /** After a break, the peer must answer within this many read timeouts: a minute by default. */
+    private static final int PATIENCE_TIMEOUTS = 12;
+
+    private static final long PAUSE_MILLIS = 250;
 
     private final long peerId;
     private final Local local;
-    private final PeerUrl url;
     private final PeerUrls urls;
     private final Activity activity;
-    private final Message.InstallSnapshot message;
     private final DatabaseSource database;
+    private final SnapshotRequest.Content content;
     private final Consumer<SnapshotUpload> ended;
     private final long begunNanos;
-    private @Nullable Channel channel;
-    private @Nullable ScheduledFuture<?> timer;
-    private long missing;
-    private boolean reading;
-    private int onTheWay;
+    private PeerUrl url;
+    private @Nullable SnapshotRequest request;
+    private int breaks;
+    private long brokenNanos;
     private boolean over;
 
     /** Creates the upload, which closes the database at its end. {@code ended} is called when nothing more is sent. */
@@ -79,136 +64,26 @@ final class SnapshotUpload {
         this.url = urls.pick();
         this.urls = urls;
         this.activity = activity;
-        this.message = message;
         this.database = database;
+        this.content = new SnapshotRequest.Content(
+                local.environment().random().nextLong(), message, new DatabaseReader(database), database.sizeBytes());
         this.ended = ended;
-        this.begunNanos = local.environment().ticker().nanos();
+        this.begunNanos = nanos();
     }
 
     void start() {
         local.traffic().sentSnapshots().begun(peerId);
-        missing = database.sizeBytes();
-        LOG.atInfo()
-                .addKeyValue("snapshot-index", message.snapshot().index())
-                .addKeyValue("remote-peer-id", Long.toHexString(peerId))
-                .addKeyValue("bytes", missing)
-                .log("sending database snapshot");
-        var initializer = new ChannelInitializer<Channel>() {
-            @Override
-            protected void initChannel(Channel opened) {
-                opened.pipeline()
-                        .addLast(
-                                new HttpClientCodec(),
-                                new HttpObjectAggregator(ANSWER_BYTES_MAX),
-                                FailedWrites.INSTANCE,
-                                new AnswerReader());
-            }
-        };
-        local.loop().connect(url, local.options().dialTimeout(), initializer).addListener(done -> {
-            var connected = ((ChannelFuture) done).channel();
-            if (over) {
-                connected.close();
-            } else if (done.isSuccess()) {
-                channel = connected;
-                writeHead(connected);
-                next();
-            } else {
-                end(String.valueOf(done.cause()));
-            }
-        });
+        about(LOG.atInfo()).addKeyValue("bytes", content.sizeBytes()).log("sending database snapshot");
+        send(OptionalLong.empty());
     }
 
-    private void writeHead(Channel connected) {
-        var bytes = RaftCodec.encode(message);
-        var request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/raft/snapshot");
-        local.headers().stamp(request.headers());
-        request.headers()
-                .set(HttpHeaderNames.HOST, url.authority())
-                .set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream");
-        HttpUtil.setContentLength(request, Long.BYTES + bytes.length() + missing);
-        connected.write(request);
-        expectTaken(connected.writeAndFlush(new DefaultHttpContent(connected
-                .alloc()
-                .buffer(Long.BYTES + bytes.length())
-                .writeLong(bytes.length())
-                .writeBytes(bytes.backingArray(), bytes.backingOffset(), bytes.length()))));
+    private void send(OptionalLong offset) {
+        request = new SnapshotRequest(local, url, content, offset, this);
+        request.start();
     }
 
-    /** Reads the next piece if there is one, and if the connection has room for it. */
-    private void next() {
-        if (over || reading || channel == null || !channel.isWritable()) {
-            return;
-        }
-        if (missing == 0) {
-            reading = true;
-            channel.writeAndFlush(new DefaultLastHttpContent());
-            var checking = Duration.ofSeconds(database.sizeBytes() / CHECKED_BYTES_PER_SECOND);
-            expect(local.options().readTimeout().plus(checking), "peer does not answer");
-            return;
-        }
-        reading = true;
-        int wanted = (int) Math.min(PIECE_BYTES, missing);
-        local.files().execute(() -> {
-            var piece = PooledByteBufAllocator.DEFAULT.directBuffer(wanted);
-            String failure = null;
-            try {
-                fill(piece, wanted);
-            } catch (IOException e) {
-                failure = String.valueOf(e);
-            }
-            var broken = failure;
-            local.loop().run(() -> read(piece, broken), piece::release);
-        });
-    }
-
-    private void fill(ByteBuf piece, int wanted) throws IOException {
-        var target = piece.nioBuffer(0, wanted);
-        while (target.hasRemaining()) {
-            if (database.read(target) < 0) {
-                throw new IOException("database ends before its size");
-            }
-        }
-        piece.writerIndex(wanted);
-    }
-
-    private void read(ByteBuf piece, @Nullable String failure) {
-        reading = false;
-        var connected = channel;
-        if (over || failure != null || connected == null) {
-            piece.release();
-            if (failure != null) {
-                end(failure);
-            }
-            return;
-        }
-        int bytes = piece.readableBytes();
-        missing -= bytes;
-        local.traffic().sent(peerId, bytes);
-        expectTaken(connected.writeAndFlush(new DefaultHttpContent(piece)));
-        next();
-    }
-
-    /** Restarts the write timeout. It runs only while data is being sent, so a slow disk does not cause it. */
-    private void expectTaken(ChannelFuture write) {
-        onTheWay++;
-        expect(local.options().writeTimeout(), "peer does not read");
-        write.addListener(done -> {
-            onTheWay--;
-            if (onTheWay == 0 && 0 < missing && timer != null) {
-                timer.cancel(false);
-            }
-        });
-    }
-
-    private void expect(Duration timeout, String otherwise) {
-        if (timer != null) {
-            timer.cancel(false);
-        }
-        timer = Defects.watched(
-                local.loop().executor().schedule(() -> end(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS));
-    }
-
-    private void answered(int status, String text) {
+    @Override
+    public void answered(int status, String text) {
         if (status == 204 || status == 200) {
             end(null);
             return;
@@ -223,6 +98,76 @@ final class SnapshotUpload {
         end(status + " " + text);
     }
 
+    @Override
+    public void unreadable(String failure) {
+        end(failure);
+    }
+
+    @Override
+    public void broken(String failure, boolean wasOpen) {
+        if ((breaks == 0 && !wasOpen) || breaks == BREAKS_MAX) {
+            end(failure);
+            return;
+        }
+        breaks++;
+        brokenNanos = nanos();
+        about(LOG.atWarn()).addKeyValue("error", failure).log("database snapshot was interrupted");
+        askSoon(failure);
+    }
+
+    private void askSoon(String failure) {
+        urls.failed(url);
+        url = urls.pick();
+        var unused = Defects.watched(
+                local.loop().executor().schedule(() -> ask(failure), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    /** Asks the peer how much it has. */
+    private void ask(String failure) {
+        if (over) {
+            return;
+        }
+        var question = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, ResumeMessage.PATH);
+        local.headers().stamp(question.headers());
+        ResumeMessage.setTransfer(question.headers(), content.id());
+        var timeout = local.options().readTimeout();
+        var unused = local.requests().send(url, question, timeout).whenComplete(Defects.logged((reply, error) -> {
+            if (error == null) {
+                ResumeMessage.offset(reply.headers())
+                        .filter(offset -> offset <= content.sizeBytes())
+                        .ifPresentOrElse(this::seek, () -> end(failure));
+            } else if (!over && nanos() - brokenNanos < PATIENCE_TIMEOUTS * timeout.toNanos()) {
+                askSoon(failure);
+            } else {
+                end(failure + "; then " + error);
+            }
+        }));
+    }
+
+    private void seek(long offset) {
+        if (over) {
+            return;
+        }
+        local.files().execute(() -> {
+            try {
+                boolean arrived = content.database().seek(offset);
+                local.loop().run(arrived ? () -> resume(offset) : () -> seek(offset));
+            } catch (IOException e) {
+                local.loop().run(() -> unreadable(String.valueOf(e)));
+            }
+        });
+    }
+
+    private void resume(long offset) {
+        if (!over) {
+            about(LOG.atInfo())
+                    .addKeyValue("offset", offset)
+                    .addKeyValue("bytes", content.sizeBytes())
+                    .log("resuming database snapshot");
+            send(OptionalLong.of(offset));
+        }
+    }
+
     void close() {
         end("transport or peer was closed");
     }
@@ -233,29 +178,18 @@ final class SnapshotUpload {
         }
         over = true;
         ended.accept(this);
-        if (timer != null) {
-            timer.cancel(false);
+        if (request != null) {
+            request.close();
         }
-        if (channel != null) {
-            channel.close();
-        }
-        long nanos = local.environment().ticker().nanos() - begunNanos;
-        local.traffic().sentSnapshots().over(peerId, failure == null, nanos);
+        long took = nanos() - begunNanos;
+        local.traffic().sentSnapshots().over(peerId, failure == null, took);
         if (failure == null) {
             activity.succeeded();
-            LOG.atInfo()
-                    .addKeyValue("snapshot-index", message.snapshot().index())
-                    .addKeyValue("remote-peer-id", Long.toHexString(peerId))
-                    .addKeyValue("took", Duration.ofNanos(nanos))
-                    .log("sent database snapshot");
+            about(LOG.atInfo()).addKeyValue("took", Duration.ofNanos(took)).log("sent database snapshot");
         } else {
             urls.failed(url);
             activity.failed(failure);
-            LOG.atWarn()
-                    .addKeyValue("snapshot-index", message.snapshot().index())
-                    .addKeyValue("remote-peer-id", Long.toHexString(peerId))
-                    .addKeyValue("error", failure)
-                    .log("failed to send database snapshot");
+            about(LOG.atWarn()).addKeyValue("error", failure).log("failed to send database snapshot");
         }
         local.files().execute(() -> {
             database.close();
@@ -263,28 +197,12 @@ final class SnapshotUpload {
         });
     }
 
-    private final class AnswerReader extends SimpleChannelInboundHandler<FullHttpResponse> {
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
-            answered(
-                    response.status().code(),
-                    response.content().toString(StandardCharsets.UTF_8).stripTrailing());
-        }
+    private LoggingEventBuilder about(LoggingEventBuilder line) {
+        return line.addKeyValue("snapshot-index", content.message().snapshot().index())
+                .addKeyValue("remote-peer-id", Long.toHexString(peerId));
+    }
 
-        @Override
-        public void channelWritabilityChanged(ChannelHandlerContext context) {
-            next();
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            end("connection ended before the answer");
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            Defects.log("a connection to a peer is closed after an error", cause);
-            end(cause.toString());
-        }
+    private long nanos() {
+        return local.environment().ticker().nanos();
     }
 }

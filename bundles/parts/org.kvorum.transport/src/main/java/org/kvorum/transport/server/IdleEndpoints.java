@@ -10,10 +10,11 @@ import org.kvorum.api.transport.PeerCall;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.RepairMessage;
+import org.kvorum.transport.net.ResumeMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers for a member that waits for its repair. It learns who calls, and refuses all but two kinds of requests. */
+/** Answers for a member that waits for its repair. It learns who calls, and takes only snapshots and questions about the repair. */
 final class IdleEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(IdleEndpoints.class);
     private static final int URLS_MAX = 8;
@@ -35,6 +36,9 @@ final class IdleEndpoints {
         var receiver = snapshots;
         if (receiver != null && exchange.path().equals("/raft/snapshot")) {
             return receiver.snapshot(exchange);
+        }
+        if (receiver != null && exchange.path().equals(ResumeMessage.PATH)) {
+            return Router.noBody(exchange, receiver::transfer);
         }
         boolean report = exchange.path().equals(RepairMessage.PATH) && exchange.is("GET");
         if (report || exchange.path().startsWith("/raft/stream/")) {

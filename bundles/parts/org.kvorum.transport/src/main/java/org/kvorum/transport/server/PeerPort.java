@@ -45,6 +45,7 @@ public final class PeerPort implements AutoCloseable {
     private final ChannelGroup connections;
     private boolean secure;
     private volatile @Nullable IdleEndpoints idle;
+    private volatile @Nullable RaftEndpoints raft;
 
     /** Selects the receiver of each request's body. */
     private volatile Function<Exchange, RequestBody> router = PeerPort::refuse;
@@ -91,7 +92,9 @@ public final class PeerPort implements AutoCloseable {
 
     /** Answers requests from now on. */
     public void serve(Local local, Directory directory, PeerService service) {
-        router = new Router(new RaftEndpoints(local, directory), new QuestionEndpoints(local, service))::open;
+        var endpoints = new RaftEndpoints(local, directory);
+        raft = endpoints;
+        router = new Router(endpoints, new QuestionEndpoints(local, service))::open;
     }
 
     /** Answers for a member that waits for its repair, from now on. */
@@ -103,7 +106,9 @@ public final class PeerPort implements AutoCloseable {
 
     /** Lets the idle member receive snapshots. */
     public void receiveSnapshots(Local local, Directory directory) {
-        Objects.requireNonNull(idle, "the port is not idle").receiveSnapshots(new RaftEndpoints(local, directory));
+        var endpoints = new RaftEndpoints(local, directory);
+        raft = endpoints;
+        Objects.requireNonNull(idle, "the port is not idle").receiveSnapshots(endpoints);
     }
 
     static RequestBody refuse(Exchange exchange) {
@@ -142,6 +147,10 @@ public final class PeerPort implements AutoCloseable {
 
     @Override
     public void close() {
+        var endpoints = raft;
+        if (endpoints != null) {
+            loop.run(endpoints::close);
+        }
         listeners.forEach(listener -> listener.close().awaitUninterruptibly());
         connections.close().awaitUninterruptibly();
         socketFiles.forEach(SocketFile::delete);

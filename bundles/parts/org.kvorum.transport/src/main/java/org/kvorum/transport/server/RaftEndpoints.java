@@ -15,6 +15,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerHeaders;
+import org.kvorum.transport.net.ResumeMessage;
 import org.kvorum.transport.peer.Local;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +27,12 @@ final class RaftEndpoints {
 
     private final Local local;
     private final Directory directory;
+    private final IncomingTransfers transfers;
 
     RaftEndpoints(Local local, Directory directory) {
         this.local = local;
         this.directory = directory;
+        this.transfers = new IncomingTransfers(local);
     }
 
     RequestBody pipeline(Exchange exchange) {
@@ -134,7 +137,23 @@ final class RaftEndpoints {
             return new GatheredBody(0, body -> {}, () -> {});
         }
         introduce(exchange);
-        return new SnapshotReceiver(exchange, local, this);
+        return new SnapshotReceiver(exchange, local, this, transfers);
+    }
+
+    /** Tells the sender of a broken transfer where to go on. */
+    void transfer(Exchange exchange) {
+        if (refused(exchange, "GET")) {
+            return;
+        }
+        var offset = ResumeMessage.transfer(exchange.request().headers()).flatMap(transfers::offset);
+        var answer = offset.isPresent() ? HttpAnswers.noContent() : HttpAnswers.notFound();
+        offset.ifPresent(bytes -> ResumeMessage.setOffset(answer.headers(), bytes));
+        exchange.answer(answer);
+    }
+
+    /** Deletes what waits for a sender. */
+    void close() {
+        transfers.close();
     }
 
     FullHttpResponse answer(int status, String text) {

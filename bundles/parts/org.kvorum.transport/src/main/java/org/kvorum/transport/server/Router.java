@@ -4,6 +4,7 @@ package org.kvorum.transport.server;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.transport.net.ResumeMessage;
 
 /** Selects the handler for a request. */
 final class Router {
@@ -29,10 +30,13 @@ final class Router {
         if (path.equals("/raft/snapshot")) {
             return raft.snapshot(exchange);
         }
+        if (path.equals(ResumeMessage.PATH)) {
+            return noBody(exchange, raft::transfer);
+        }
         return whole(exchange, questions::answer);
     }
 
-    private static RequestBody noBody(Exchange exchange, Consumer<Exchange> answer) {
+    static RequestBody noBody(Exchange exchange, Consumer<Exchange> answer) {
         return new GatheredBody(NO_BODY_BYTES_MAX, body -> answer.accept(exchange), () -> answer.accept(exchange));
     }
 

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
@@ -26,6 +28,9 @@ public final class SnapshotFile {
      */
     private static final long SYNC_BYTES = 16 << 20;
 
+    /** A large database must leave this much of the disk free, so that the log can go on. */
+    private static final long RESERVE_BYTES = 128 << 20;
+
     private static final String TEMPORARY_PREFIX = "tmp";
     private static final String SUFFIX = ".snap.db";
 
@@ -34,12 +39,15 @@ public final class SnapshotFile {
     private final Path temporary;
     private final Path target;
     private final FailPoints failPoints;
+    private final OptionalLong sizeBytes;
+    private final CRC32C checksum = new CRC32C();
     private @Nullable DiskFile file;
     private @Nullable String failure;
     private long length;
     private long synced;
 
-    SnapshotFile(Disk disk, Path directory, long index, RandomGenerator random, FailPoints failPoints) {
+    SnapshotFile(Disk disk, Path directory, long index, OptionalLong sizeBytes, RandomGenerator random, FailPoints failPoints) {
+        this.sizeBytes = sizeBytes;
         this.failPoints = failPoints;
         this.disk = disk;
         this.directory = directory;
@@ -56,21 +64,46 @@ public final class SnapshotFile {
         }
     }
 
-    void write(ByteBuffer content) {
+    /** Returns the size that the sender has announced, if it has; any thread. */
+    OptionalLong sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** Appends bytes. Returns {@code false} if the file has failed. */
+    boolean write(ByteBuffer content) {
         if (failure != null) {
-            return;
+            return false;
         }
         try {
             var open = open();
             int bytes = content.remaining();
+            checksum.update(content.duplicate());
             open.write(content, length);
             length += bytes;
             if (SYNC_BYTES <= length - synced) {
                 open.sync();
                 synced = length;
+                requireRoom();
             }
         } catch (IOException e) {
             failure = String.valueOf(e);
+        }
+        return failure == null;
+    }
+
+    private void requireRoom() throws IOException {
+        long needed = sizeBytes.orElse(length) - length;
+        long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);
+        if (free - RESERVE_BYTES < needed) {
+            throw new IOException("no space left for the database in " + directory + ": " + free
+                    + " bytes are free, " + needed + " more will arrive, and " + RESERVE_BYTES + " must stay free");
+        }
+    }
+
+    /** Lets {@link #commit} fail unless all bytes have this CRC-32C. */
+    void requireChecksum(int expected) {
+        if (failure == null && expected != (int) checksum.getValue()) {
+            failure = "the parts of the database do not have the checksum of the whole";
         }
     }
 

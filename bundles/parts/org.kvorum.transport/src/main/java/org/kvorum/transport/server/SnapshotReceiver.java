@@ -2,12 +2,17 @@
 package org.kvorum.transport.server;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpUtil;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.transport.net.ResumeMessage;
 import org.kvorum.transport.peer.Local;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Receives a snapshot: a length of eight bytes, the message, and the database up to the end of the body. The file loop
  * writes the database to a file. The connection is not read while too much data waits for the disk.
+ *
+ * <p>A request that resumes a transfer has only the rest of the database, and a checksum; see {@link ResumeMessage}.
  */
 final class SnapshotReceiver implements RequestBody {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -25,18 +32,24 @@ final class SnapshotReceiver implements RequestBody {
     private final Exchange exchange;
     private final Local local;
     private final RaftEndpoints endpoints;
+    private final IncomingTransfers transfers;
     private final long begunNanos;
     private byte[] head = new byte[Long.BYTES];
     private int headLength;
     private int headWanted = Long.BYTES;
     private boolean lengthKnown;
     private Message.@Nullable InstallSnapshot message;
-    private @Nullable SnapshotFile file;
+    private IncomingTransfers.@Nullable Transfer transfer;
+
+    /** Takes the end of the body; {@code null} unless the request resumes a transfer. */
+    private @Nullable ByteBuffer checksum;
+
     private long waitingBytes;
     private long databaseBytes;
     private boolean over;
 
-    SnapshotReceiver(Exchange exchange, Local local, RaftEndpoints endpoints) {
+    SnapshotReceiver(Exchange exchange, Local local, RaftEndpoints endpoints, IncomingTransfers transfers) {
+        this.transfers = transfers;
         this.exchange = exchange;
         this.local = local;
         this.endpoints = endpoints;
@@ -105,51 +118,81 @@ final class SnapshotReceiver implements RequestBody {
     }
 
     private void begin(Message.InstallSnapshot snapshot) {
-        message = snapshot;
-        LOG.atInfo()
-                .addKeyValue("local-member-id", local.headers().localId())
-                .addKeyValue("remote-snapshot-sender-id", Long.toHexString(snapshot.from()))
-                .addKeyValue("incoming-snapshot-index", snapshot.snapshot().index())
-                .log("receiving database snapshot");
-        local.traffic().receivedSnapshots().begun(snapshot.from());
+        var offset = ResumeMessage.offset(exchange.request().headers());
         // Do not store the database if the member would refuse the snapshot at the end anyway.
         if (endpoints.refusal(snapshot).isEmpty()) {
-            file = new SnapshotFile(
-                    local.environment().disk(),
-                    local.options().snapDirectory(),
-                    snapshot.snapshot().index(),
-                    local.environment().random(),
-                    local.environment().failPoints());
+            transfer = open(snapshot, offset).orElse(null);
+            if (transfer == null) {
+                over = true;
+                exchange.answer(endpoints.answer(409, "no such part of a database snapshot"));
+                return;
+            }
         }
+        message = snapshot;
+        var line = LOG.atInfo()
+                .addKeyValue("local-member-id", local.headers().localId())
+                .addKeyValue("remote-snapshot-sender-id", Long.toHexString(snapshot.from()))
+                .addKeyValue("incoming-snapshot-index", snapshot.snapshot().index());
+        if (offset.isPresent()) {
+            line.addKeyValue("offset", offset.get()).log("resuming incoming database snapshot");
+        } else {
+            line.log("receiving database snapshot");
+        }
+        local.traffic().receivedSnapshots().begun(snapshot.from());
+    }
+
+    /** Begins a transfer, or resumes one at the offset; empty if there is none to resume. */
+    private Optional<IncomingTransfers.Transfer> open(Message.InstallSnapshot snapshot, Optional<Long> offset) {
+        var request = exchange.request();
+        var id = ResumeMessage.transfer(request.headers());
+        long rest = HttpUtil.isTransferEncodingChunked(request)
+                ? -1
+                : HttpUtil.getContentLength(request, 0L) - Long.BYTES - headLength;
+        if (offset.isEmpty()) {
+            var size = rest < 0 ? OptionalLong.empty() : OptionalLong.of(rest);
+            return Optional.of(transfers.begin(id, snapshot, size, this::interrupt));
+        }
+        checksum = ByteBuffer.allocate(ResumeMessage.CHECKSUM_BYTES);
+        long size = offset.get() + rest - ResumeMessage.CHECKSUM_BYTES;
+        return id.flatMap(known -> transfers.resume(known, snapshot, offset.get(), size, this::interrupt));
     }
 
     private void store(ByteBuf content) {
-        int bytes = content.readableBytes();
-        databaseBytes += bytes;
-        var target = file;
+        databaseBytes += content.readableBytes();
+        var target = transfer;
         if (target == null) {
-            content.skipBytes(bytes);
+            content.skipBytes(content.readableBytes());
             return;
         }
-        waitingBytes += bytes;
+        long missing = target.file.sizeBytes().orElse(Long.MAX_VALUE) - target.receivedBytes;
+        int bytes = (int) Math.min(content.readableBytes(), missing);
         var kept = content.readRetainedSlice(bytes);
+        if (checksum != null) {
+            checksum.put(content.nioBuffer());
+        }
+        target.receivedBytes += bytes;
+        waitingBytes += bytes;
         if (WAITING_BYTES_MAX <= waitingBytes) {
             exchange.channel().config().setAutoRead(false);
         }
         local.files().execute(() -> {
             try {
-                target.write(kept.nioBuffer());
+                boolean written = target.file.write(kept.nioBuffer());
+                local.loop().run(() -> stored(bytes, written));
             } finally {
                 kept.release();
             }
-            local.loop().run(() -> stored(bytes));
         });
     }
 
-    private void stored(int bytes) {
+    private void stored(int bytes, boolean written) {
         waitingBytes -= bytes;
         if (waitingBytes < WAITING_BYTES_MAX / 2) {
             exchange.channel().config().setAutoRead(true);
+        }
+        if (!written) {
+            // The rest would be sent in vain.
+            end();
         }
     }
 
@@ -164,13 +207,18 @@ final class SnapshotReceiver implements RequestBody {
             exchange.answer(endpoints.answer(400, "failed to decode raft message (unexpected EOF)"));
             return;
         }
-        var target = file;
+        var target = transfer;
         if (target == null) {
             finish(snapshot, null);
             return;
         }
+        transfers.finished(target);
+        var expected = checksum;
         local.files().execute(() -> {
-            var failure = target.commit(local.handler()::checkDatabase);
+            if (expected != null) {
+                target.file.requireChecksum(expected.getInt(0));
+            }
+            var failure = target.file.commit(local.handler()::checkDatabase);
             local.loop().run(() -> finish(snapshot, failure));
         });
     }
@@ -214,9 +262,13 @@ final class SnapshotReceiver implements RequestBody {
                     .receivedSnapshots()
                     .over(snapshot.from(), false, local.environment().ticker().nanos() - begunNanos);
         }
-        var target = file;
-        if (target != null) {
-            local.files().execute(target::discard);
+        if (transfer != null) {
+            transfers.suspend(transfer);
         }
+    }
+
+    private void interrupt() {
+        aborted();
+        var unused = exchange.channel().close();
     }
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,8 +42,20 @@ class SnapshotFileTest {
         assertThat(target).hasSize(10);
     }
 
+    @Test
+    void aDatabaseThatWouldFillTheDiskIsRefusedEarly() {
+        var size = OptionalLong.of(Long.MAX_VALUE / 2);
+        var file = new SnapshotFile(
+                new SystemEnvironment().disk(), directory, 7, size, new SplittableRandom(1), FailPoints.NONE);
+
+        assertThat(file.write(ByteBuffer.allocate(16 << 20))).isFalse();
+
+        assertThat(file.commit(whole -> {})).contains("no space left for the database");
+        assertThat(directory).isEmptyDirectory();
+    }
+
     private @Nullable String receive(FailPoints failPoints) {
-        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, new SplittableRandom(1), failPoints);
+        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, OptionalLong.empty(), new SplittableRandom(1), failPoints);
         file.write(ByteBuffer.allocate(10));
         return file.commit(whole -> {});
     }

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A consistent image of the database, read once from its beginning to its end. Called on a loop of the transport that
+ * A consistent image of the database, read from its beginning to its end. Called on a loop of the transport that
  * may block.
  */
 @ConsumerType
@@ -16,6 +16,9 @@ public interface DatabaseSource extends AutoCloseable {
 
     /** Reads the next bytes; returns their number, at least 1, or -1 at the end. */
     int read(ByteBuffer target) throws IOException;
+
+    /** Goes back to the beginning, after a transfer has broken. The same bytes are then read again. */
+    void rewind();
 
     /** Releases the image. Called exactly once, also after a failure. */
     @Override
