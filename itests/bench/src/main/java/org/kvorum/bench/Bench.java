@@ -15,7 +15,7 @@ import picocli.CommandLine.HelpCommand;
             "Measures the throughput, latency and costs of a server with etcd's v3 API.",
             "",
             "The single loads (put, range, ...) need a running server. The comparisons (overview, compare,"
-                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup, kubernetes) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
+                    + " cold-start, cold, restart, memory, allocation, failover, repair, backup, kubernetes, large) start Kvorum, and etcd if you have it, on free loopback ports with fresh"
                     + " data directories, one at a time, and stop them again.",
             ""
         },
@@ -32,6 +32,7 @@ import picocli.CommandLine.HelpCommand;
             "  bench compare --members 3 --loads put-1000,put-1000-leader,range-1000 --etcd /usr/bin/etcd",
             "  bench failover --etcd /usr/bin/etcd --losses 10",
             "  bench kubernetes --nodes 1000 --etcd /usr/bin/etcd",
+            "  bench large --gigabytes 1,5 --engines bbolt --etcd /usr/bin/etcd --temp DIRECTORY-ON-DISK",
             "  bench engines --temp DIRECTORY-ON-DISK      the storage engines by themselves",
             "",
             "Reading the numbers: on a machine where other things run, throughput and latency are theirs as much as"
@@ -60,6 +61,7 @@ import picocli.CommandLine.HelpCommand;
             RepairCommand.class,
             BackupCommand.class,
             KubernetesCommand.class,
+            LargeCommand.class,
             EnginesCommand.class,
             HelpCommand.class
         })
@@ -74,6 +76,7 @@ public final class Bench {
     static CommandLine commandLine() {
         return new CommandLine(new Bench())
                 .registerConverter(Duration.class, Durations::parse)
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setUsageHelpWidth(110)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {

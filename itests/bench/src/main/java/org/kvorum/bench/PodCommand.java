@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.compare.ServerKind;
 import org.kvorum.bench.h2.Security;
@@ -16,6 +17,8 @@ abstract class PodCommand extends CompareCommands.Base {
 
     /** More than any run writes, so that no alarm ends it. */
     private static final long QUOTA_BYTES = 100L << 30;
+
+    private static final String JAVA_OPTIONS = "KVORUM_JAVA_OPTS";
 
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "Rounds. Default: ${DEFAULT-VALUE}")
     private int rounds;
@@ -31,6 +34,10 @@ abstract class PodCommand extends CompareCommands.Base {
     @Option(names = "--no-tls",
             description = "Use no TLS. Default: mutual TLS for clients and members, all with --certificate or a new one")
     private boolean plain;
+
+    @Option(names = "--heap", paramLabel = "SIZE",
+            description = "Limit Kvorum's heap, and with it its caches, as in 1g. Default: half of the machine's memory")
+    private @Nullable String heap;
 
     private final List<String> tlsArguments = new ArrayList<>();
 
@@ -69,7 +76,9 @@ abstract class PodCommand extends CompareCommands.Base {
     }
 
     @Override
-    List<ServerKind> variants(ServerKind kvorum) {
-        return engines.isEmpty() ? List.of(kvorum) : engines.stream().map(kvorum::withEngine).toList();
+    final List<ServerKind> variants(ServerKind kvorum) {
+        String options = System.getenv().getOrDefault(JAVA_OPTIONS, "");
+        ServerKind limited = heap == null ? kvorum : kvorum.withVariables(Map.of(JAVA_OPTIONS, options + " -Xmx" + heap));
+        return engines.isEmpty() ? List.of(limited) : engines.stream().map(limited::withEngine).toList();
     }
 }

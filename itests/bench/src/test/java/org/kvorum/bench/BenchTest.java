@@ -57,7 +57,8 @@ class BenchTest {
         CommandLine bench = Bench.commandLine();
         assertThat(bench.getSubcommands())
                 .containsKeys("put", "range", "txn", "mixed", "watch-fanout", "lease-grant", "lease-keepalive", "fill")
-                .containsKeys("compare", "cold-start", "restart", "memory", "allocation", "failover", "engines");
+                .containsKeys("compare", "cold-start", "restart", "memory", "allocation", "failover", "engines")
+                .containsKeys("kubernetes", "large");
         bench.getSubcommands().forEach((name, command) -> assertThat(command.getUsageMessage())
                 .contains("Usage: bench " + name));
     }

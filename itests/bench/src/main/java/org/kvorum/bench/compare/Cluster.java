@@ -31,7 +31,7 @@ import org.kvorum.bench.load.Ticks;
  */
 public final class Cluster implements AutoCloseable {
 
-    private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+    private static final Duration READY_LIMIT = Duration.ofMinutes(10);
 
     private final ServerKind kind;
     private final List<Seat> seats;
@@ -98,6 +98,12 @@ public final class Cluster implements AutoCloseable {
         String address = failPoints.get(seat);
         Map<String, String> variables = address == null ? Map.of() : Map.of("GOFAIL_HTTP", address);
         return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), variables, complaints);
+    }
+
+    /** Starts a further member that was added, and returns at once. The caller stops it. */
+    ServerProcess join(Seat seat, Path home) throws IOException {
+        List<Seat> all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
+        return ServerProcess.start(kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
     }
 
     /** Lets the members serve their fail points, from their next start on. */

@@ -314,6 +314,13 @@ public final class Comparison {
         return measurements;
     }
 
+    /** Fills each server with much data, and measures its costs. Its data is deleted before the next one begins. */
+    public Measurements large(Large large) throws IOException, InterruptedException {
+        Measurements measurements = large.measurements();
+        eachTurn(cluster -> large.run(cluster, measurements, narrator));
+        return measurements;
+    }
+
     /** Counts the bytes that each server allocates for a request. */
     public Measurements allocation(Allocation allocation) throws IOException, InterruptedException {
         Measurements measurements = allocation.measurements();

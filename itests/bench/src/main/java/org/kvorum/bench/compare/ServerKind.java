@@ -4,6 +4,7 @@ package org.kvorum.bench.compare;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -12,8 +13,9 @@ import java.util.stream.Collectors;
  * @param name the name in tables
  * @param program the program that starts it
  * @param extraArguments arguments after those that all servers get
+ * @param variables are added to its environment
  */
-public record ServerKind(String name, Path program, List<String> extraArguments) {
+public record ServerKind(String name, Path program, List<String> extraArguments, Map<String, String> variables) {
 
     /** The name of Kvorum. */
     public static final String KVORUM = "Kvorum";
@@ -26,18 +28,28 @@ public record ServerKind(String name, Path program, List<String> extraArguments)
 
     public ServerKind {
         extraArguments = List.copyOf(extraArguments);
+        variables = Map.copyOf(variables);
+    }
+
+    public ServerKind(String name, Path program, List<String> extraArguments) {
+        this(name, program, extraArguments, Map.of());
+    }
+
+    /** Returns the same server with these variables in its environment. */
+    public ServerKind withVariables(Map<String, String> others) {
+        return new ServerKind(name, program, extraArguments, others);
     }
 
     /** Returns the same server with these arguments before its own. */
     public ServerKind with(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
         all.addAll(extraArguments);
-        return new ServerKind(name, program, all);
+        return new ServerKind(name, program, all, variables);
     }
 
     /** Returns the same server with a storage engine, which becomes a part of its name. */
     public ServerKind withEngine(String engine) {
-        return new ServerKind(name + "-" + engine, program, extraArguments).with(List.of("--storage-engine", engine));
+        return new ServerKind(name + "-" + engine, program, extraArguments, variables).with(List.of("--storage-engine", engine));
     }
 
     /** Returns the command line of one member of a cluster with these seats. */

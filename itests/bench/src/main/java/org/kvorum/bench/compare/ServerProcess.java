@@ -63,6 +63,7 @@ final class ServerProcess implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        builder.environment().putAll(kind.variables());
         builder.environment().putAll(variables);
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), seat.clientPort());
         String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();

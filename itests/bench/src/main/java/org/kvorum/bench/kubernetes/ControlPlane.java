@@ -76,9 +76,9 @@ public final class ControlPlane implements AutoCloseable {
 
     /** Creates or deletes objects until the cluster has this size, starts the API servers, and runs the load. */
     public Outcome run(int nodes, Timing timing) throws IOException, InterruptedException {
-        Batches fill = new Batches(contents, model.resize(nodes));
-        if (fill.operations() > 0) {
-            engine.runAll(fill, Batches.CLIENTS, fill.operations());
+        List<Write> writes = model.resize(nodes);
+        if (!writes.isEmpty()) {
+            engine.runAll(new Fill(contents, writes), writes.size());
         }
         Run run = new Run(loop, timing);
         List<ApiServer> servers = IntStream.range(0, API_SERVERS)

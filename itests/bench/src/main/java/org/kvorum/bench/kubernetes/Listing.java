@@ -25,8 +25,13 @@ final class Listing {
     private boolean more;
 
     Listing(Link link, String prefix) {
+        this(link, prefix, prefix.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Creates a read that leaves out the keys before {@code from}. */
+    Listing(Link link, String prefix, byte[] from) {
         this.link = link;
-        this.from = prefix.getBytes(StandardCharsets.US_ASCII);
+        this.from = from;
         this.end = end(prefix);
     }
 

@@ -78,12 +78,7 @@ public final class Engine implements AutoCloseable {
 
     /** Runs {@code total} operations of a load to prepare another one. */
     public Result runAll(Load load, long total) throws InterruptedException {
-        return runAll(load, PREPARING_CLIENTS, total);
-    }
-
-    /** Runs {@code total} operations of a load with this number of clients; none of them may fail. */
-    public Result runAll(Load load, int clients, long total) throws InterruptedException {
-        Result result = run(load, Plan.ofTotal(clients, total));
+        Result result = run(load, Plan.ofTotal(PREPARING_CLIENTS, total));
         if (!result.errors().isEmpty()) {
             throw new IllegalStateException(load.name() + " failed: " + result.errors());
         }
