@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-    /** The start has just read most of the data, and the first requests should have the disk. */
+    /** The first requests should have the disk. */
     private static final Duration FIRST_DELAY = Duration.ofSeconds(20);
 
     private static final long STEP_BYTES = 256 << 10;
