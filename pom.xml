@@ -78,6 +78,7 @@
     <zstd.version>1.6.0-1</zstd.version>
     <jagged.version>1.0.0</jagged.version>
     <aws.version>2.59.7</aws.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <kotlin.version>1.9.25</kotlin.version>
     <kotlin.logging.version>1.7.9</kotlin.logging.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -287,6 +288,11 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${aws.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.xodus</groupId>

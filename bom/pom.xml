@@ -286,6 +286,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.storage.rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.storage.xodus</artifactId>
         <version>${project.version}</version>
       </dependency>

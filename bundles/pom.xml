@@ -30,6 +30,7 @@
     <module>wire/org.kvorum.client</module>
     <module>parts/org.kvorum.storage</module>
     <module>parts/org.kvorum.storage.xodus</module>
+    <module>parts/org.kvorum.storage.rocksdb</module>
     <module>parts/org.kvorum.storage.memory</module>
     <module>parts/org.kvorum.storage.bbolt</module>
     <module>testing/org.kvorum.storage.contract</module>

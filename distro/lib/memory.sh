@@ -30,9 +30,10 @@ if [ -r /proc/self/cgroup ]; then
     done </proc/self/cgroup
 fi
 
-# Half is for the heap and an eighth for connection buffers; the rest is for the JVM itself and the file cache. The log
-# and the engine get another 128 MiB for buffers, so that clients cannot use up the memory for disk writes. The heap has
-# at most 31 GiB, because a larger one needs longer references. A thread keeps no large buffer of the JDK.
+# Half is for the heap, an eighth for connection buffers, and an eighth for a native storage engine (see MemoryBudget);
+# the rest is for the JVM itself and the file cache. The log and the engine get another 128 MiB for buffers, so that
+# clients cannot use up the memory for disk writes. The heap has at most 31 GiB, because a larger one needs longer
+# references. A thread keeps no large buffer of the JDK.
 memory_options='-XX:MaxRAMPercentage=50'
 if [ "$memory_kib" -gt 0 ]; then
     [ "$memory_kib" -le 65011712 ] || memory_kib=65011712

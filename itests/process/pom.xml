@@ -130,8 +130,8 @@
   <build>
     <plugins>
       <!--
-        This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution, and
-        the simulation would take their processors.
+        This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution and
+        a plugin, and the simulation would take their processors.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -140,6 +140,11 @@
           <dependency>
             <groupId>org.kvorum</groupId>
             <artifactId>distro</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.storage.rocksdb</artifactId>
             <version>${project.version}</version>
           </dependency>
           <dependency>

@@ -38,8 +38,8 @@ final class EnginesCommand implements Callable<Integer> {
             names = "--engines",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "bbolt,xodus,memory",
-            description = "Engines of the distribution, or class names from --classpath. Default: ${DEFAULT-VALUE}")
+            defaultValue = "bbolt,xodus,rocksdb,memory",
+            description = "Engines of this project, or class names from --classpath. Default: ${DEFAULT-VALUE}")
     private List<String> engines = List.of();
 
     @Option(

@@ -24,12 +24,12 @@ class EnginesCommandTest {
                 .isZero();
 
         var lines = out.toString().lines().toList();
-        assertThat(lines.get(0)).isEqualTo("|  | bbolt | xodus | memory |");
+        assertThat(lines.get(0)).isEqualTo("|  | bbolt | xodus | rocksdb | memory |");
         for (var figure : Figure.values()) {
             assertThat(lines).anyMatch(line -> line.startsWith("| " + figure.title() + " | "));
         }
         // only durable engines can be reopened
-        assertThat(lines).anyMatch(line -> line.matches("\\| reopen and first read ms( \\| [0-9,]+){2} \\| – \\|"));
+        assertThat(lines).anyMatch(line -> line.matches("\\| reopen and first read ms( \\| [0-9,]+){3} \\| – \\|"));
         assertThat(temp).isEmptyDirectory();
     }
 

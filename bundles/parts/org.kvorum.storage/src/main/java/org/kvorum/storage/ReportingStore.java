@@ -65,6 +65,11 @@ final class ReportingStore implements Store {
     }
 
     @Override
+    public boolean reclaimsByItself() {
+        return store.reclaimsByItself();
+    }
+
+    @Override
     public Optional<DatabaseSize> databaseSize() {
         return store.databaseSize();
     }

@@ -23,6 +23,9 @@ record Sizes(long keyBytes, long otherPages, long allocatedPages) {
      * @param temporaryBytes the part of the file that a running defragmentation has added
      */
     static Sizes of(Store store, Accounts accounts, long temporaryBytes) {
+        if (store.reclaimsByItself()) {
+            return new Sizes(accounts.sizes().keyBytes, accounts.sizes().otherPages, 0);
+        }
         return store.databaseSize()
                 .map(file -> new Sizes(0, file.inUseBytes() / PAGE, (file.bytes() - temporaryBytes) / PAGE))
                 .orElseGet(accounts::sizes);

@@ -12,10 +12,11 @@ import org.kvorum.env.system.SystemEnvironment;
  */
 final class EngineProcess {
     /**
-     * The engines of the distribution. Their class names are not part of any interface, so they are listed only here.
+     * The engines of this project. Their class names are not part of any interface, so they are listed only here.
      */
     static final Map<String, String> KNOWN = Map.of(
             "xodus", "org.kvorum.storage.xodus.XodusEngine",
+            "rocksdb", "org.kvorum.storage.rocksdb.RocksEngine",
             "bbolt", "org.kvorum.storage.bbolt.BboltEngine",
             "memory", "org.kvorum.storage.memory.MemoryEngine");
 

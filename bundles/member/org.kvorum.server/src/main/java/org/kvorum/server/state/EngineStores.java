@@ -39,15 +39,17 @@ public final class EngineStores {
     private final StorageEngine engine;
     private final Path parent;
     private final long cacheBytesMax;
+    private final long nativeBytesMax;
     private final boolean fsync;
     private final Hints hints;
 
-    EngineStores(Disk disk, StorageEngine engine, Path parent, long cacheBytesMax, boolean fsync, Hints hints) {
+    EngineStores(Disk disk, StorageEngine engine, Path parent, long cacheBytesMax, long nativeBytesMax, boolean fsync, Hints hints) {
         this.hints = hints;
         this.disk = disk;
         this.engine = engine.on(disk);
         this.parent = parent;
         this.cacheBytesMax = cacheBytesMax;
+        this.nativeBytesMax = nativeBytesMax;
         this.fsync = fsync;
     }
 
@@ -244,7 +246,7 @@ public final class EngineStores {
     }
 
     private Store open(Path directory, Hints used) {
-        return engine.open(new StoreOptions(directory, cacheBytesMax, fsync, used));
+        return engine.open(new StoreOptions(directory, cacheBytesMax, nativeBytesMax, fsync, used));
     }
 
     private List<String> filledNewestFirst() throws IOException {

@@ -55,13 +55,14 @@ public final class StateFiles {
     public static StateFiles of(
             Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options, MemoryBudget memory, Hints hints) {
         long cache = memory.part(Share.ENGINE_CACHE);
+        long nativeBytes = memory.nativePart();
         return new StateFiles(
                 disk,
                 options.snapDirectory(),
                 options.ownDirectory(),
                 databases,
                 engine,
-                each -> new EngineStores(disk, each, options.ownDirectory(), cache, options.fsync(), hints));
+                each -> new EngineStores(disk, each, options.ownDirectory(), cache, nativeBytes, options.fsync(), hints));
     }
 
     /** Returns the stores of the engine in use. */

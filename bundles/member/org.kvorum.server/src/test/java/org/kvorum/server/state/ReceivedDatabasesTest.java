@@ -106,7 +106,7 @@ class ReceivedDatabasesTest {
     }
 
     private EngineStores stores() {
-        return new EngineStores(disk, new BboltEngine(), member.resolve("kvorum"), 1 << 20, false, Hints.NONE);
+        return new EngineStores(disk, new BboltEngine(), member.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
     }
 
     private ReceivedDatabases received() {

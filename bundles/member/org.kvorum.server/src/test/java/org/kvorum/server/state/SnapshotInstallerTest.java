@@ -226,7 +226,7 @@ class SnapshotInstallerTest {
         var engine = new BboltEngine();
         // The member was killed before it could move the filled store to its place. Then an etcd has worked on the
         // received database.
-        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, false, Hints.NONE);
+        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
         write(stores.create(20), 20);
         write(engine.on(environment.disk()).open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)), 30);
         var newest = stores.openNewest();
@@ -337,7 +337,7 @@ class SnapshotInstallerTest {
                 directory,
                 format,
                 engine,
-                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false, Hints.NONE));
+                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, 1 << 20, false, Hints.NONE));
     }
 
     /** Writes a database like one from a leader that has applied entries up to the index. */

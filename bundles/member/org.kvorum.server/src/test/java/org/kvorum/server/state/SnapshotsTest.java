@@ -183,7 +183,7 @@ final class SnapshotsTest {
                 directory,
                 new BboltFormat(),
                 engine,
-                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, false, Hints.NONE));
+                each -> new EngineStores(environment.disk(), each, directory, 1 << 20, 1 << 20, false, Hints.NONE));
     }
 
     /** Returns snapshots at the log index 9. */

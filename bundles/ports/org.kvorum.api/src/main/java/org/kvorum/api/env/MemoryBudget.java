@@ -94,6 +94,14 @@ public final class MemoryBudget {
         return bytes(share) / Math.max(1, tenants.size());
     }
 
+    /**
+     * Returns how much memory outside of the heap the storage engine of each member may use: a quarter of the size of
+     * the heap for all of them, and at most 2 GiB.
+     */
+    public long nativePart() {
+        return Math.min(heapBytes / 4, 2048 * MIB) / Math.max(1, tenants.size());
+    }
+
     /** Counts one more member, until the result is closed. */
     public Tenant join() {
         var tenant = new Tenant();

@@ -51,8 +51,8 @@ public interface Backend extends AutoCloseable {
     CompletableFuture<Void> writeBehind(WriteBatch batch);
 
     /**
-     * Stores a few bytes beside the buckets, together with all earlier writes, in place of the last ones. So a store that
-     * has them descends from the state at this call. Thread-safe; completes like {@link #commit}.
+     * Stores a few bytes beside the buckets, together with all earlier writes, in place of the last ones. So a store
+     * that has them descends from the state at this call. Thread-safe; completes like {@link #commit}.
      */
     CompletableFuture<Void> stamp(Bytes stamp);
 

@@ -16,8 +16,8 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * The files {@code *.hint} of a member. A hint saves a start from reading all values. It is never needed, and never
- * believed: its reader must prove that it belongs to the state of the store, and otherwise reads the store. Thread-safe;
- * the methods block.
+ * believed: its reader must prove that it belongs to the state of the store, and otherwise reads the store.
+ * Thread-safe; the methods block.
  */
 public final class Hints {
     /** Reads and writes no hints. */

@@ -46,6 +46,14 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Returns whether the space of deleted records returns to the disk without {@link #reclaim}. Quota and status then
+     * count only the records that exist.
+     */
+    default boolean reclaimsByItself() {
+        return false;
+    }
+
+    /**
      * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them;
      * readers continue. Blocks for about a tenth of a second. Open views may prevent space from being reclaimed.
      *

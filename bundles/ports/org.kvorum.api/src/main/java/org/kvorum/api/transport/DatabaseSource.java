@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A consistent image of the database, read from its beginning to its end. Called on a loop of the transport that
- * may block.
+ * A consistent image of the database, read from its beginning to its end. Called on a loop of the transport that may
+ * block.
  */
 @ConsumerType
 public interface DatabaseSource extends AutoCloseable {

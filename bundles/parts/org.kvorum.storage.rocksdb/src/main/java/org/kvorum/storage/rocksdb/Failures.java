@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.storage.rocksdb;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.StorageException;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+
+/** Turns the errors of RocksDB into those of the port. */
+final class Failures {
+    private Failures() {}
+
+    /** @param action what has failed, such as "read" */
+    static StorageException of(String action, Path directory, RocksDBException cause) {
+        var message = String.valueOf(cause.getMessage());
+        var finding = "cannot " + action + " the store " + directory + " (" + message + ")";
+        var code = cause.getStatus() == null
+                ? Status.Code.Undefined
+                : cause.getStatus().getCode();
+        if (code == Status.Code.IOError && message.contains(directory.resolve("LOCK") + ":")) {
+            return new StorageException(
+                    finding + ": another process, or this one, has it open; stop that first", cause);
+        }
+        // Our arguments are always the same, so an invalid one is a database or a column family that is missing.
+        boolean damage = code == Status.Code.Corruption
+                || code == Status.Code.InvalidArgument
+                || message.contains("No such file or directory");
+        return damage ? new DamagedStoreException(finding, cause) : ofDisk(finding, cause);
+    }
+
+    static StorageException of(String action, Path directory, IOException cause) {
+        return ofDisk("cannot " + action + " the store " + directory + " (" + cause.getMessage() + ")", cause);
+    }
+
+    static StorageException closed(Path directory) {
+        return new StorageException("the store " + directory + " is closed, or this view or cursor of it");
+    }
+
+    private static StorageException ofDisk(String finding, Exception cause) {
+        return new StorageException(
+                finding + ": check that its disk works and has free space, then restart the member", cause);
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.storage.rocksdb;
+
+import java.util.Comparator;
+import java.util.List;
+import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.bytes.Bytes;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/**
+ * Verifies the checksums of the table files, without the cache and without decompressing them.
+ *
+ * <p>A pass first flushes the write buffers, so that no record depends on the write-ahead log. Then it reads the files
+ * that exist at that time, by their numbers. If a compaction replaces one before its turn, the compaction has verified
+ * it. A position has the numbers of the next file and of the last one.
+ */
+record FileScrub(Database database) {
+    Scrubbed step(Bytes from, long bytesMax) throws RocksDBException {
+        if (from.isEmpty()) {
+            database.flush();
+            var files = files();
+            return new Scrubbed(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.get(files.size() - 1))));
+        }
+        database.rocks().disableFileDeletions();
+        try {
+            return verify(from.longAt(0), from.longAt(Long.BYTES), bytesMax);
+        } finally {
+            database.rocks().enableFileDeletions();
+        }
+    }
+
+    private Scrubbed verify(long first, long last, long bytesMax) throws RocksDBException {
+        long bytes = 0;
+        for (var file : files()) {
+            if (first <= number(file) && number(file) <= last) {
+                if (bytesMax <= bytes) {
+                    return new Scrubbed(bytes, position(number(file), last));
+                }
+                verify(file);
+                bytes += file.size();
+            }
+        }
+        return new Scrubbed(bytes, Bytes.EMPTY);
+    }
+
+    private static void verify(LiveFileMetaData file) throws RocksDBException {
+        try (var options = new Options().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+                var reader = new SstFileReader(options)) {
+            reader.open(file.path() + file.fileName());
+            reader.verifyChecksum();
+        }
+    }
+
+    private List<LiveFileMetaData> files() {
+        return database.rocks().getLiveFilesMetaData().stream()
+                .sorted(Comparator.comparingLong(FileScrub::number))
+                .toList();
+    }
+
+    /** A name is like {@code /000012.sst}. */
+    private static long number(LiveFileMetaData file) {
+        var name = file.fileName();
+        return Long.parseLong(name, name.lastIndexOf('/') + 1, name.lastIndexOf('.'), 10);
+    }
+
+    private static Bytes position(long next, long last) {
+        return Bytes.bigEndian(next).concat(Bytes.bigEndian(last));
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.storage.rocksdb;
+
+import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreDirectory;
+import org.kvorum.api.storage.StoreOptions;
+import org.osgi.service.component.annotations.Component;
+
+/** Opens RocksDB databases. The native library is loaded with the first one. */
+@Component(property = StorageEngine.NAME + "=" + RocksEngine.ENGINE)
+public final class RocksEngine implements StorageEngine {
+    static final String ENGINE = "rocksdb";
+
+    private static final int FORMAT = 1;
+
+    @Override
+    public String name() {
+        return ENGINE;
+    }
+
+    @Override
+    public boolean durable() {
+        return true;
+    }
+
+    @Override
+    public Store open(StoreOptions options) {
+        NativeLibrary.load();
+        StoreDirectory.claim(options.directory(), ENGINE, FORMAT);
+        return RocksStore.open(options);
+    }
+}

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.storage.rocksdb;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteOptions;
+
+/** A store in a RocksDB database. Closing it also closes its views, and later calls fail with an exception. */
+final class RocksStore implements Store {
+    private final Database database;
+    private final BatchCount batches;
+    private final Gate gate;
+    private final WriteOptions writing;
+    private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
+
+    /** Used by the writer only. */
+    private @Nullable FullCompaction compaction;
+
+    private RocksStore(Database database, BatchCount batches, boolean fsync) {
+        this.database = database;
+        this.batches = batches;
+        this.gate = new Gate(database.directory());
+        this.writing = new WriteOptions().setSync(fsync);
+    }
+
+    static RocksStore open(StoreOptions options) {
+        try {
+            long expected = BatchCount.expected(options.directory());
+            var database = new Database(options, expected == 0);
+            try {
+                return new RocksStore(database, new BatchCount(database, expected), options.fsync());
+            } catch (RocksDBException | IOException | RuntimeException e) {
+                try (database) {
+                    throw e;
+                }
+            }
+        } catch (RocksDBException e) {
+            throw Failures.of("open", options.directory(), e);
+        } catch (IOException e) {
+            throw Failures.of("open", options.directory(), e);
+        }
+    }
+
+    @Override
+    public void write(WriteBatch batch) {
+        gate.pass("write to", () -> {
+            try (var converted = new org.rocksdb.WriteBatch()) {
+                for (var write : batch.writes()) {
+                    add(write, converted);
+                }
+                BatchCount.addTo(converted);
+                database.rocks().write(writing, converted);
+            }
+            batches.written();
+            return batch;
+        });
+    }
+
+    private void add(WriteBatch.Write write, org.rocksdb.WriteBatch batch) throws RocksDBException {
+        var family = database.family(write.bucket());
+        var key = Database.key(write.bucket(), write.key());
+        var value = write.value();
+        if (value == null) {
+            batch.delete(family, key);
+        } else {
+            batch.put(family, key, Database.array(value));
+        }
+    }
+
+    @Override
+    public StoreView view() {
+        return gate.pass("read", () -> {
+            var view = new RocksView(database, views::remove);
+            views.add(view);
+            return view;
+        });
+    }
+
+    @Override
+    public long diskBytes() {
+        var files = database.directory().toFile().listFiles();
+        // A file that a compaction has just deleted has the length 0.
+        return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+    }
+
+    /** RocksDB has found each file of its manifest with its size, and {@link BatchCount} has found each batch. */
+    @Override
+    public boolean isComplete() {
+        return true;
+    }
+
+    @Override
+    public boolean reclaimsByItself() {
+        return true;
+    }
+
+    @Override
+    public boolean reclaim() {
+        return gate.pass("compact", () -> {
+            var running = compaction == null ? FullCompaction.start(database) : compaction;
+            compaction = running;
+            if (!running.awaitBriefly()) {
+                return true;
+            }
+            compaction = null;
+            try (running) {
+                running.check();
+            }
+            return false;
+        });
+    }
+
+    /** A file has records of several buckets, so all files are verified with the bucket {@code key}. */
+    @Override
+    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+        return gate.pass(
+                "verify",
+                () -> bucket.equals(Bucket.KEY)
+                        ? new FileScrub(database).step(from, bytesMax)
+                        : new Scrubbed(0, Bytes.EMPTY));
+    }
+
+    @Override
+    public void close() {
+        gate.close(() -> {
+            try (database;
+                    batches;
+                    writing) {
+                views.forEach(RocksView::close);
+                if (compaction != null) {
+                    compaction.close();
+                }
+            } catch (RocksDBException e) {
+                throw Failures.of("close", database.directory(), e);
+            } catch (IOException e) {
+                throw Failures.of("close", database.directory(), e);
+            }
+        });
+    }
+}
