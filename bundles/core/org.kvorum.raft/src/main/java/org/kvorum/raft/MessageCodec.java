@@ -33,7 +33,7 @@ final class MessageCodec {
     private MessageCodec() {}
 
     static Bytes encode(Message message) {
-        return message.accept(new Encoder()).toBytes();
+        return message.accept(new Encoder()).toBytesInPlace();
     }
 
     static Message decode(Bytes bytes) {
@@ -54,11 +54,7 @@ final class MessageCodec {
 
         @Override
         public WireWriter append(Message.Append message) {
-            int size = 80;
-            for (var entry : message.entries()) {
-                size += 6 + RaftCodec.entrySize(entry);
-            }
-            var out = header(MSG_APP, message, size)
+            var out = header(MSG_APP, message, capacity(message.entries()))
                     .varintPresent(5, message.previousTerm())
                     .varintPresent(6, message.previousIndex());
             writeEntries(out, message.entries());
@@ -114,7 +110,7 @@ final class MessageCodec {
 
         @Override
         public WireWriter propose(Message.Propose message) {
-            var out = header(MSG_PROP, message, 512);
+            var out = header(MSG_PROP, message, capacity(message.entries()));
             writeEntries(out, message.entries());
             return out;
         }
@@ -141,6 +137,15 @@ final class MessageCodec {
             var out = header(MSG_READ_INDEX_RESP, message, 80).varint(6, message.index());
             writeEntries(out, List.of(Entry.normal(0, 0, message.context())));
             return out;
+        }
+
+        /** Returns room for a message with these entries, so that its array need not grow. */
+        private static int capacity(List<Entry> entries) {
+            int size = 80;
+            for (var entry : entries) {
+                size += 6 + RaftCodec.entrySize(entry);
+            }
+            return size;
         }
 
         private static void writeEntries(WireWriter out, List<Entry> entries) {

@@ -53,14 +53,14 @@ final class PageEncoder {
         return List.of(start.rewind(), value.asByteBuffer(), ByteBuffer.allocate((int) (total - bytes(items))));
     }
 
-    /** Appends a page without overflow pages to the target, whose unused bytes may have any content. */
-    static void encode(long id, int flags, List<Item> items, ByteBuffer target, int pageBytes) {
+    /** Appends a page with its overflow pages to the target, whose unused bytes may have any content. */
+    static void encode(long id, int flags, List<Item> items, int pages, int pageBytes, ByteBuffer target) {
         int start = target.position();
-        var page = target.slice(start, pageBytes).order(ByteOrder.LITTLE_ENDIAN);
-        write(page, id, flags, items, 0);
+        var page = target.slice(start, pages * pageBytes).order(ByteOrder.LITTLE_ENDIAN);
+        write(page, id, flags, items, pages - 1L);
         int unused = target.arrayOffset() + start + page.position();
         Arrays.fill(target.array(), unused, unused + page.remaining(), (byte) 0);
-        target.position(start + pageBytes);
+        target.position(start + page.capacity());
     }
 
     private static void write(ByteBuffer page, long id, int flags, List<Item> items, long overflow) {

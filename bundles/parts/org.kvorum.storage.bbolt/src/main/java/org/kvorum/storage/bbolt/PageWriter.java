@@ -48,12 +48,12 @@ final class PageWriter implements PageSink {
         long position = (long) id * pageBytes;
         cache.drop(id);
         try {
-            if (pages == 1 && flags == Layout.LEAF && pageBytes <= PIECE_BYTES) {
+            if (flags == Layout.LEAF && pages * pageBytes <= PIECE_BYTES) {
                 // Not cached: most leaves are not read soon, and pages that live for seconds are expensive garbage.
-                makeRoom(position, pageBytes);
+                makeRoom(position, (int) pages * pageBytes);
                 int start = piece.position();
-                PageEncoder.encode(id, flags, items, piece, pageBytes);
-                space.written(id, 1, true, Castagnoli.update(0, piece.array(), start, (int) bytes));
+                PageEncoder.encode(id, flags, items, (int) pages, pageBytes, piece);
+                space.written(id, (int) pages, true, Castagnoli.update(0, piece.array(), start, (int) bytes));
                 return id;
             }
             var buffers = PageEncoder.encode(id, flags, items, pages, pageBytes);
