@@ -172,15 +172,15 @@ final class LocalChannel implements RpcChannel, AutoCloseable {
         }
 
         @Override
-        public synchronized void send(Bytes message) {
+        public synchronized void send(Bytes head, Bytes rest) {
             if (calls.contains(this)) {
-                responses.send(message);
+                responses.send(rest.isEmpty() ? head : head.concat(rest));
             }
         }
 
         @Override
         public synchronized void answer(Bytes message) {
-            send(message);
+            send(message, Bytes.EMPTY);
             end(StatusCode.OK, "");
         }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.wire;
 
+import org.kvorum.bytes.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +156,7 @@ final class FramesTarget implements FuzzTarget {
                 call.end(refusal.code(), refusal.text());
                 return;
             }
-            call.send(request.message());
+            call.send(request.message(), Bytes.EMPTY);
             paused = !call.isReady();
             if (!paused) {
                 call.request(1);

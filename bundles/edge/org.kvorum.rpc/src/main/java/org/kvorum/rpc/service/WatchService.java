@@ -88,12 +88,15 @@ public final class WatchService extends MemberService {
     private static final class Sink implements WatchSink {
         private static final int BATCH_BYTES = 64 * 1024;
 
+        /** The most bytes of the fields between the header and the events, without the text of a reason. */
+        private static final int FIELDS_BYTES = 32;
+
         private final RpcContext context;
         private final Headers headers;
         private final ResponseStream responses;
         private final WatchTimes times;
         private final FailPoints failPoints;
-        private List<Bytes> batch = new ArrayList<>(4);
+        private List<WatchMessage> batch = new ArrayList<>(4);
         private int batchBytes;
         private int batchEvents;
         private boolean batchAnswers;
@@ -116,9 +119,8 @@ public final class WatchService extends MemberService {
 
         @Override
         public void send(WatchMessage message) {
-            var encoded = encode(message);
-            batch.add(encoded);
-            batchBytes += encoded.length();
+            batch.add(message);
+            batchBytes += Headers.BYTES_MAX + FIELDS_BYTES + message.encodedEvents().length();
             batchEvents += message.events().size();
             batchAnswers |= message.created() || message.canceled();
             if (batchBytes >= BATCH_BYTES) {
@@ -140,7 +142,9 @@ public final class WatchService extends MemberService {
             if (!batch.isEmpty()) {
                 failPoints.reach(FailPoint.BEFORE_SEND_WATCH_RESPONSE);
                 long begun = times.now();
-                responses.sendAll(batch);
+                for (var message : batch) {
+                    responses.send(head(message), message.encodedEvents());
+                }
                 times.sent(begun, batchEvents, batchAnswers);
                 batch = new ArrayList<>(4);
                 batchBytes = 0;
@@ -155,17 +159,16 @@ public final class WatchService extends MemberService {
             responses.fail(shortOfMemory ? MemberGate.ERRORS.noMemory() : RpcException.of(ErrorCode.STOPPED));
         }
 
-        private Bytes encode(WatchMessage message) {
-            var events = message.encodedEvents();
+        /** Encodes the fields before the events. */
+        private Bytes head(WatchMessage message) {
             var reason = message.cancelReason();
-            return headers.begin(message.revision(), events.length() + 4 * reason.length() + 32)
+            return headers.begin(message.revision(), FIELDS_BYTES + 4 * reason.length())
                     .varint(2, message.watchId())
                     .bool(3, message.created())
                     .bool(4, message.canceled())
                     .varint(5, message.compactRevision())
                     .string(6, reason)
                     .bool(7, message.fragment())
-                    .raw(events)
                     .toBytesInPlace();
         }
     }

@@ -13,9 +13,12 @@ public interface ResponseStream {
     /** Sends an encoded message. */
     void send(Bytes response);
 
-    /** Sends several encoded messages and flushes once. */
-    default void sendAll(Iterable<Bytes> responses) {
-        responses.forEach(this::send);
+    /**
+     * Sends a message that consists of two parts. A transport may keep them as they are, so that many streams can share
+     * the second one without a copy.
+     */
+    default void send(Bytes head, Bytes shared) {
+        send(head.concat(shared));
     }
 
     /** Ends the stream successfully. */

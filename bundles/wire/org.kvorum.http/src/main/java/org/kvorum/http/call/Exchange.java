@@ -45,8 +45,8 @@ public interface Exchange {
     /** Sets the number of waiting bytes from which on the call is not ready. */
     void readyBytes(int limit);
 
-    /** Sends a message. */
-    void send(Bytes message);
+    /** Sends a message that consists of two parts, without joining them first. */
+    void send(Bytes head, Bytes rest);
 
     /** Sends the only message, and ends the call successfully. */
     void answer(Bytes message);

@@ -157,21 +157,17 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
 
     @Override
     public void send(Bytes response) {
-        synchronized (sending) {
-            if (!closed) {
-                counted.responded(response.length());
-                call.send(response);
-                mounted.metrics().sent(response.length());
-            }
-        }
+        send(response, Bytes.EMPTY);
     }
 
-    /** Sends responses together, so that the transport needs only one flush and, if possible, one frame. */
     @Override
-    public void sendAll(Iterable<Bytes> responses) {
+    public void send(Bytes head, Bytes shared) {
+        int length = head.length() + shared.length();
         synchronized (sending) {
-            for (var response : responses) {
-                send(response);
+            if (!closed) {
+                counted.responded(length);
+                call.send(head, shared);
+                mounted.metrics().sent(length);
             }
         }
     }

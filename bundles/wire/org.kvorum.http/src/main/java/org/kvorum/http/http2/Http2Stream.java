@@ -161,8 +161,8 @@ final class Http2Stream implements Exchange, WebExchange {
     }
 
     @Override
-    public void send(Bytes message) {
-        submit(Output.message(this, message));
+    public void send(Bytes head, Bytes rest) {
+        submit(Output.message(this, head, rest));
     }
 
     @Override

@@ -14,6 +14,10 @@ final class Output {
 
     final Http2Stream stream;
     private final Bytes content;
+
+    /** Follows the content; other streams may send the same bytes. */
+    private final Bytes rest;
+
     private final int prefixBytes;
     private final int messageLength;
     private final boolean gzip;
@@ -28,12 +32,14 @@ final class Output {
     private Output(
             Http2Stream stream,
             Bytes content,
+            Bytes rest,
             int messageLength,
             boolean gzip,
             @Nullable StatusCode code,
             String text) {
         this.stream = stream;
         this.content = content;
+        this.rest = rest;
         this.prefixBytes = messageLength == NONE ? 0 : PREFIX_BYTES;
         this.messageLength = messageLength;
         this.gzip = gzip;
@@ -41,30 +47,30 @@ final class Output {
         this.text = text;
     }
 
-    static Output message(Http2Stream stream, Bytes message) {
-        return new Output(stream, message, message.length(), false, null, "");
+    static Output message(Http2Stream stream, Bytes head, Bytes rest) {
+        return new Output(stream, head, rest, head.length() + rest.length(), false, null, "");
     }
 
     /** Returns the only message of a successful call, together with its end. */
     static Output answer(Http2Stream stream, Bytes message, boolean gzip) {
-        return new Output(stream, message, message.length(), gzip, StatusCode.OK, "");
+        return new Output(stream, message, Bytes.EMPTY, message.length(), gzip, StatusCode.OK, "");
     }
 
     static Output begin(Http2Stream stream, int messageLength) {
-        return new Output(stream, Bytes.EMPTY, messageLength, false, null, "");
+        return new Output(stream, Bytes.EMPTY, Bytes.EMPTY, messageLength, false, null, "");
     }
 
     static Output part(Http2Stream stream, Bytes content) {
-        return new Output(stream, content, NONE, false, null, "");
+        return new Output(stream, content, Bytes.EMPTY, NONE, false, null, "");
     }
 
     static Output end(Http2Stream stream, StatusCode code, String text) {
-        return new Output(stream, Bytes.EMPTY, NONE, false, code, text);
+        return new Output(stream, Bytes.EMPTY, Bytes.EMPTY, NONE, false, code, text);
     }
 
     /** Returns how many bytes of content are not written yet. */
     int remaining() {
-        return prefixBytes + content.length() - written;
+        return prefixBytes + content.length() + rest.length() - written;
     }
 
     /** Returns the length of the message that begins with the next byte, 0 if none does. */
@@ -102,10 +108,17 @@ final class Output {
             out.u8(written == 0 ? (gzip ? 1 : 0) : messageLength >>> (8 * (PREFIX_BYTES - 1 - written)));
             written++;
         }
-        if (written < end) {
-            out.bytes(content.backingArray(), content.backingOffset() + written - prefixBytes, end - written);
-            written = end;
-        }
+        copy(out, content, prefixBytes, end);
+        copy(out, rest, prefixBytes + content.length(), end);
         return end - start;
+    }
+
+    /** Continues to write a part that begins at {@code partStart} of this output, at most up to {@code end}. */
+    private void copy(FrameOutput out, Bytes part, int partStart, int end) {
+        int count = Math.min(end, partStart + part.length()) - written;
+        if (count > 0) {
+            out.bytes(part.backingArray(), part.backingOffset() + written - partStart, count);
+            written += count;
+        }
     }
 }

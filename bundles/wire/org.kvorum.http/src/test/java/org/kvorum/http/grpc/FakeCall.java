@@ -80,7 +80,7 @@ final class FakeCall implements Exchange {
     public void readyBytes(int limit) {}
 
     @Override
-    public void send(Bytes message) {}
+    public void send(Bytes head, Bytes rest) {}
 
     @Override
     public void answer(Bytes message) {}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.http2;
 
+import org.kvorum.frames.FrameOutput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
@@ -182,10 +183,24 @@ final class Http2ConnectionTest {
     void joinsTheMessagesOfAStream() throws Exception {
         client.open(1, NONE);
         for (int i = 0; i < 10; i++) {
-            call(0).exchange.send(Bytes.utf8("event"));
+            call(0).exchange.send(Bytes.utf8("ev"), Bytes.utf8("ent"));
         }
 
         assertThat(sent()).containsExactly("1 200", "1 data 100");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 7, 8, 100})
+    void writesAMessageOfTwoPartsInAnyPieces(int pieceBytes) throws Exception {
+        client.open(1, NONE);
+        var text = Bytes.utf8("-abc-defg-");
+        var output = Output.message((Http2Stream) call(0).exchange, text.slice(1, 4), text.slice(5, 9));
+        var out = new FrameOutput(1);
+        while (output.remaining() > 0) {
+            assertThat(output.write(out, pieceBytes)).isBetween(1, pieceBytes);
+        }
+
+        assertThat(Bytes.wrap(out.array(), 0, out.length())).isEqualTo(Bytes.utf8("\0\0\0\0\7abcdefg"));
     }
 
     @Test
@@ -289,7 +304,7 @@ final class Http2ConnectionTest {
         slow.setting(Frames.SETTING_WINDOW_BYTES, 0);
         slow.open(1, NONE);
         for (int i = 0; i < 20; i++) {
-            call(0).exchange.send(Bytes.wrap(new byte[100_000]));
+            call(0).exchange.send(Bytes.EMPTY, Bytes.wrap(new byte[100_000]));
             slow.channel.runPendingTasks();
         }
 
@@ -329,7 +344,7 @@ final class Http2ConnectionTest {
         client.open(1, Map.of("grpc-timeout", "200m"));
         client.open(3, Map.of("grpc-timeout", "200m"));
         call(0).exchange.answer(Bytes.wrap(new byte[10_000]));
-        call(1).exchange.send(Bytes.wrap(new byte[995]));
+        call(1).exchange.send(Bytes.wrap(new byte[995]), Bytes.EMPTY);
         assertThat(sent()).contains("1 data 1000", "3 data 1000");
 
         client.pass(Duration.ofMillis(201));
