@@ -4,6 +4,8 @@ package org.kvorum.rpc.service;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.rpc.RequestStream;
@@ -26,8 +28,11 @@ import org.kvorum.sockets.Defects;
 final class SnapshotStream implements RequestStream {
     private static final int CHUNK_BYTES = 32 * 1024;
 
-    /** The most chunks of a run, so that other tasks of the same loop do not wait too long. */
-    private static final int RUN_CHUNKS = 64;
+    /** These chunks are read at once and sent in a row, so that the transport's loop wakes up once for all of them. */
+    private static final int PIECE_BYTES = 8 * CHUNK_BYTES;
+
+    /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */
+    private static final int RUN_PIECES = 8;
 
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
@@ -42,8 +47,9 @@ final class SnapshotStream implements RequestStream {
     private boolean wanted;
     private boolean over;
 
-    /** Belongs to the current run. */
+    // The next two fields belong to the current run.
     private long remainingBytes;
+    private byte[] piece = new byte[0];
 
     private String version = "";
 
@@ -97,6 +103,7 @@ final class SnapshotStream implements RequestStream {
             if (!late) {
                 image = opened;
                 remainingBytes = opened.sizeBytes();
+                piece = new byte[(int) Math.min(PIECE_BYTES, remainingBytes)];
                 version = member.status().storageVersion();
             }
         }
@@ -155,26 +162,36 @@ final class SnapshotStream implements RequestStream {
 
     /** Sends chunks while there is room. Returns whether the database is complete. */
     private boolean sendRun(SnapshotImage source) {
-        for (int i = 0; i < RUN_CHUNKS && 0 < remainingBytes; i++) {
+        for (int i = 0; i < RUN_PIECES && 0 < remainingBytes; i++) {
             if (isOver() || !out.isReady()) {
                 return false;
             }
-            out.send(message(chunk(source)));
+            messages(read(source)).forEach(out::send);
         }
         return remainingBytes == 0;
     }
 
-    private Bytes chunk(SnapshotImage source) {
-        var bytes = new byte[(int) Math.min(CHUNK_BYTES, remainingBytes)];
-        var buffer = ByteBuffer.wrap(bytes);
+    /** Returns the next piece, which is valid until the next call. */
+    private Bytes read(SnapshotImage source) {
+        int length = (int) Math.min(PIECE_BYTES, remainingBytes);
+        var buffer = ByteBuffer.wrap(piece, 0, length);
         while (buffer.hasRemaining()) {
             if (source.read(buffer) < 0) {
                 throw new IllegalStateException("the image of the database ends early");
             }
         }
-        digest.update(bytes);
-        remainingBytes -= bytes.length;
-        return Bytes.wrap(bytes);
+        digest.update(piece, 0, length);
+        return Bytes.wrap(piece, 0, length);
+    }
+
+    private List<Bytes> messages(Bytes bytes) {
+        var messages = new ArrayList<Bytes>();
+        for (int start = 0; start < bytes.length(); start += CHUNK_BYTES) {
+            var chunk = bytes.slice(start, Math.min(bytes.length(), start + CHUNK_BYTES));
+            remainingBytes -= chunk.length();
+            messages.add(message(chunk));
+        }
+        return messages;
     }
 
     private Bytes message(Bytes blob) {

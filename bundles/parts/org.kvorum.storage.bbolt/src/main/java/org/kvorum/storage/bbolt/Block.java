@@ -19,14 +19,15 @@ record Block(Page branch, int first, int count, int pages) {
     /**
      * Returns the longest block that begins with a child.
      *
+     * @param end the number of pages of the file
      * @param countMax positive, and not beyond the last child
      * @param pagesMax positive
      */
-    static Block of(PageFile file, Page branch, int first, int countMax, int pagesMax) {
+    static Block of(Page branch, int first, long end, int countMax, int pagesMax) {
         int count = 0;
         int pages = 0;
         while (count < countMax) {
-            int distance = distance(file, branch, first + count);
+            int distance = distance(branch, first + count, end);
             int length = Math.max(1, distance);
             if (pagesMax < pages + length) {
                 break;
@@ -41,8 +42,8 @@ record Block(Page branch, int first, int count, int pages) {
     }
 
     /** Returns the number of pages from a child to the next one; 0 if that does not follow closely. */
-    private static int distance(PageFile file, Page branch, int child) {
-        if (child + 1 == branch.count() || !file.contains(branch.child(child + 1))) {
+    private static int distance(Page branch, int child, long end) {
+        if (child + 1 == branch.count() || Long.compareUnsigned(branch.child(child + 1), end) >= 0) {
             return 0;
         }
         long distance = branch.child(child + 1) - branch.child(child);

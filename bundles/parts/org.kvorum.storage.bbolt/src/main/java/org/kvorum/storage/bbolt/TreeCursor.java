@@ -187,7 +187,7 @@ final class TreeCursor {
             int last = to.isEmpty() ? branch.page.count() - 1 : branch.page.childFor(to);
             int pageSize = pages.meta().pageSize();
             int countMax = Math.max(1, Math.min(last + 1 - branch.next, successive / 2));
-            var next = Block.of(pages, branch.page, branch.next, countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
+            var next = Block.of(branch.page, branch.next, pages.meta().end(), countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
             if (next.count() == 1) {
                 // may be in the cache
                 return read(id);

@@ -146,7 +146,7 @@ final class TreeReader {
             boolean dropped = bucket != null && target == null;
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
                 int pagesMax = buffer.length / pages.meta().pageSize();
-                block.addAll(pages.read(Block.of(pages, branch, i, branch.count() - i, pagesMax), buffer));
+                block.addAll(pages.read(Block.of(branch, i, pages.meta().end(), branch.count() - i, pagesMax), buffer));
             }
             var page = block.isEmpty() ? pages.read(child) : block.remove();
             if (!page.leaf() && i > 0 && height == 0) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -155,6 +156,23 @@ final class RoundTripTest {
                     throw new IOException("no more room");
                 }))
                 .hasMessage("no more room");
+    }
+
+    @Test
+    void imageHasTheSameBytesAfterEachRewind() {
+        var model = new Model();
+        for (int i = 0; i < 100; i++) {
+            model.put("key", Bytes.bigEndian(i), bytes(dice.nextInt(10_000), dice));
+        }
+        var expected = SnapshotFiles.write(model, dice);
+        try (var image = new BboltFormat().image(model, model.names())) {
+            for (int length : new int[] {50_001, expected.length, expected.length}) {
+                var read = ByteBuffer.allocate(length);
+                assertThat(image.read(read)).isEqualTo(length);
+                assertThat(read.array()).isEqualTo(Arrays.copyOf(expected, length));
+                image.rewind();
+            }
+        }
     }
 
     @Test
