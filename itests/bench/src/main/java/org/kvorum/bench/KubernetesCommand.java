@@ -40,7 +40,7 @@ final class KubernetesCommand extends PodCommand {
     private List<Integer> nodes = List.of();
 
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "20s",
-            description = "How long the load runs before each of --nodes is measured. Default: ${DEFAULT-VALUE}")
+            description = "How long the load runs before each of --nodes is measured, or else before the search. Default: ${DEFAULT-VALUE}")
     private Duration warmup = Duration.ZERO;
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "30s",

@@ -76,9 +76,10 @@ public record Kubernetes(Contents contents, List<Integer> sizes, Timing timing, 
         Map<Metric, Double> best = Map.of(NODES, 0.0);
         Search state = start;
         for (OptionalInt next = state.next(); next.isPresent(); next = state.next()) {
+            boolean cold = sizes.isEmpty() && state.equals(start);
             Outcome outcome;
             try {
-                outcome = plane.run(next.getAsInt(), step);
+                outcome = plane.run(next.getAsInt(), cold ? step.withWarmup(timing.warmup()) : step);
             } catch (IOException refused) {
                 narrator.complain("the search has ended at " + next.getAsInt() + " nodes: " + refused.getMessage());
                 return best;

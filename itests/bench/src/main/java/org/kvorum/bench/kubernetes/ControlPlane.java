@@ -85,7 +85,7 @@ public final class ControlPlane implements AutoCloseable {
                 .mapToObj(number -> new ApiServer(run, resource -> link(number, resource)))
                 .toList();
         EventLeases leases = new EventLeases(run, link(0, Resource.EVENTS));
-        await(run, END_LIMIT, "the first writes", () -> CompletableFuture.allOf(compactor.turn(), leases.grant()));
+        await(run, START_LIMIT, "the first compaction", () -> CompletableFuture.allOf(compactor.compactAll(), leases.grant()));
         long startNanos = Ticks.nanos();
         await(run, START_LIMIT, "the start of the API servers", () -> all(servers, server -> server.start(model)));
         double startSeconds = (Ticks.nanos() - startNanos) / 1e9;

@@ -12,11 +12,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.h2.Method;
-import org.kvorum.bench.h2.Payload;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.Exchange;
 import org.kvorum.bench.load.Progress;
-import org.kvorum.bench.load.Wire;
 
 /** The client of a member that is filled with pods and their history. It outlasts restarts. One thread at a time. */
 public final class PodStore implements AutoCloseable {
@@ -76,11 +74,7 @@ public final class PodStore implements AutoCloseable {
     /** Compacts the older half of the history; completes when the member has removed it. */
     public CompletableFuture<Void> compactHalf() {
         long revision = history.compactHalf();
-        Payload request = out -> {
-            Wire.number(out, 1, revision);
-            Wire.number(out, 2, 1); // physical
-        };
-        return Exchange.start(link(), Method.COMPACT, request, response -> {});
+        return Exchange.start(link(), Method.COMPACT, out -> Compactor.write(out, revision, true), response -> {});
     }
 
     /** Checks that the member has the revisions of all answered writes. */

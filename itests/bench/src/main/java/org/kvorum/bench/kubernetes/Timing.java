@@ -20,6 +20,10 @@ public record Timing(double speedup, Duration warmup, Duration duration, Duratio
         }
     }
 
+    public Timing withWarmup(Duration other) {
+        return new Timing(speedup, other, duration, patience);
+    }
+
     /** Returns Kubernetes' five minutes, or less, so that two compactions are measured. */
     long compactionNanos() {
         return Math.min(TimeUnit.MINUTES.toNanos(5), duration.toNanos() / 2);
