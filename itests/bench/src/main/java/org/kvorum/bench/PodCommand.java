@@ -23,20 +23,30 @@ abstract class PodCommand extends CompareCommands.Base {
     @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "Rounds. Default: ${DEFAULT-VALUE}")
     private int rounds;
 
-    @Option(names = "--engines", paramLabel = "NAME", split = ",",
+    @Option(
+            names = "--engines",
+            paramLabel = "NAME",
+            split = ",",
             description = "Measure Kvorum with each of these storage engines. One that is a plugin also needs"
                     + " --kvorum-args=--plugins-dir=DIR. Default: its default engine")
     private List<String> engines = List.of();
 
-    @Option(names = "--incompressible", description = "Values are random bytes of the same sizes, as encrypted ones are")
+    @Option(
+            names = "--incompressible",
+            description = "Values are random bytes of the same sizes, as encrypted ones are")
     private boolean incompressible;
 
-    @Option(names = "--no-tls",
-            description = "Use no TLS. Default: mutual TLS for clients and members, all with --certificate or a new one")
+    @Option(
+            names = "--no-tls",
+            description =
+                    "Use no TLS. Default: mutual TLS for clients and members, all with --certificate or a new one")
     private boolean plain;
 
-    @Option(names = "--heap", paramLabel = "SIZE",
-            description = "Limit Kvorum's heap, and with it its caches, as in 1g. Default: half of the machine's memory")
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            description =
+                    "Limit Kvorum's heap, and with it its caches, as in 1g. Default: half of the machine's memory")
     private @Nullable String heap;
 
     private final List<String> tlsArguments = new ArrayList<>();
@@ -78,7 +88,10 @@ abstract class PodCommand extends CompareCommands.Base {
     @Override
     final List<ServerKind> variants(ServerKind kvorum) {
         String options = System.getenv().getOrDefault(JAVA_OPTIONS, "");
-        ServerKind limited = heap == null ? kvorum : kvorum.withVariables(Map.of(JAVA_OPTIONS, options + " -Xmx" + heap));
-        return engines.isEmpty() ? List.of(limited) : engines.stream().map(limited::withEngine).toList();
+        ServerKind limited =
+                heap == null ? kvorum : kvorum.withVariables(Map.of(JAVA_OPTIONS, options + " -Xmx" + heap));
+        return engines.isEmpty()
+                ? List.of(limited)
+                : engines.stream().map(limited::withEngine).toList();
     }
 }

@@ -26,9 +26,26 @@ final class SelfSigned {
         Path store = directory.resolve("store.p12");
         Path pem = directory.resolve("bench.pem");
         Stream.of(directory, store, pem).forEach(path -> path.toFile().deleteOnExit());
-        Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                        "-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=bench", "-ext", "bc:c",
-                        "-ext", "san=ip:127.0.0.1", "-alias", ALIAS, "-storepass", PASSWORD, "-keystore", store.toString())
+        Process keytool = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "keytool")
+                                .toString(),
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-groupname",
+                        "secp256r1",
+                        "-dname",
+                        "CN=bench",
+                        "-ext",
+                        "bc:c",
+                        "-ext",
+                        "san=ip:127.0.0.1",
+                        "-alias",
+                        ALIAS,
+                        "-storepass",
+                        PASSWORD,
+                        "-keystore",
+                        store.toString())
                 .redirectErrorStream(true)
                 .start();
         String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -37,8 +54,12 @@ final class SelfSigned {
         }
         try {
             KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-            return Files.writeString(pem, block("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded())
-                    + block("PRIVATE KEY", keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
+            return Files.writeString(
+                    pem,
+                    block("CERTIFICATE", keys.getCertificate(ALIAS).getEncoded())
+                            + block(
+                                    "PRIVATE KEY",
+                                    keys.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded()));
         } catch (GeneralSecurityException unreadable) {
             throw new IOException("cannot read " + store, unreadable);
         }

@@ -103,7 +103,8 @@ public final class Cluster implements AutoCloseable {
     /** Starts a further member that was added, and returns at once. The caller stops it. */
     ServerProcess join(Seat seat, Path home) throws IOException {
         List<Seat> all = Stream.concat(seats.stream(), Stream.of(seat)).toList();
-        return ServerProcess.start(kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
+        return ServerProcess.start(
+                kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
     }
 
     /** Lets the members serve their fail points, from their next start on. */

@@ -300,7 +300,10 @@ public final class Comparison {
             cluster.start();
             cluster.awaitReady();
             Kubernetes.Store store = new Kubernetes.Store(
-                    cluster.kind().name(), cluster.addresses(), cluster::usage, cluster.dataDirectories().toList());
+                    cluster.kind().name(),
+                    cluster.addresses(),
+                    cluster::usage,
+                    cluster.dataDirectories().toList());
             kubernetes.run(store, measurements, narrator);
             cluster.kill();
         });
@@ -308,7 +311,8 @@ public final class Comparison {
     }
 
     /** Puts the load of Kubernetes on a store that runs already. */
-    public Measurements kubernetes(Kubernetes kubernetes, Kubernetes.Store store) throws IOException, InterruptedException {
+    public Measurements kubernetes(Kubernetes kubernetes, Kubernetes.Store store)
+            throws IOException, InterruptedException {
         Measurements measurements = kubernetes.measurements();
         kubernetes.run(store, measurements, narrator);
         return measurements;

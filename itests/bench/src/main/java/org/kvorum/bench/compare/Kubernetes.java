@@ -28,7 +28,12 @@ import org.kvorum.bench.load.ProcessUsage;
  * @param search the search that follows, or null
  * @param step the timing of each try of the search
  */
-public record Kubernetes(Contents contents, List<Integer> sizes, Timing timing, @Nullable Search search, Timing step) {
+public record Kubernetes(
+        Contents contents,
+        List<Integer> sizes,
+        Timing timing,
+        @Nullable Search search,
+        Timing step) {
 
     private static final Metric NODES = new Metric("nodes", 0);
     private static final Metric WRITES = new Metric("writes/s", 0);
@@ -48,12 +53,28 @@ public record Kubernetes(Contents contents, List<Integer> sizes, Timing timing, 
      *
      * @param dataDirectories empty if they are unknown
      */
-    public record Store(String name, List<InetSocketAddress> members, Supplier<Optional<ProcessUsage>> usage,
+    public record Store(
+            String name,
+            List<InetSocketAddress> members,
+            Supplier<Optional<ProcessUsage>> usage,
             List<Path> dataDirectories) {}
 
     Measurements measurements() {
-        return new Measurements("what",
-                List.of(NODES, WRITES, WRITE, EVENT, EVENT_SINCE_DUE, READ, START, CPU, CLIENT_CPU, RSS, ANONYMOUS, DISK));
+        return new Measurements(
+                "what",
+                List.of(
+                        NODES,
+                        WRITES,
+                        WRITE,
+                        EVENT,
+                        EVENT_SINCE_DUE,
+                        READ,
+                        START,
+                        CPU,
+                        CLIENT_CPU,
+                        RSS,
+                        ANONYMOUS,
+                        DISK));
     }
 
     void run(Store store, Measurements measurements, Narrator narrator) throws IOException, InterruptedException {
@@ -66,13 +87,15 @@ public record Kubernetes(Contents contents, List<Integer> sizes, Timing timing, 
                 }
             }
             if (search != null) {
-                measurements.add(row("largest", step), store.name, largest(search, plane, store, measurements, narrator));
+                measurements.add(
+                        row("largest", step), store.name, largest(search, plane, store, measurements, narrator));
             }
         }
     }
 
-    private Map<Metric, Double> largest(Search start, ControlPlane plane, Store store, Measurements measurements,
-            Narrator narrator) throws IOException, InterruptedException {
+    private Map<Metric, Double> largest(
+            Search start, ControlPlane plane, Store store, Measurements measurements, Narrator narrator)
+            throws IOException, InterruptedException {
         Map<Metric, Double> best = Map.of(NODES, 0.0);
         Search state = start;
         for (OptionalInt next = state.next(); next.isPresent(); next = state.next()) {
@@ -95,7 +118,8 @@ public record Kubernetes(Contents contents, List<Integer> sizes, Timing timing, 
     }
 
     private static String row(String what, Timing timing) {
-        String factor = BigDecimal.valueOf(timing.speedup()).stripTrailingZeros().toPlainString();
+        String factor =
+                BigDecimal.valueOf(timing.speedup()).stripTrailingZeros().toPlainString();
         return timing.speedup() == 1 ? what : what + ", writes × " + factor;
     }
 

@@ -85,7 +85,10 @@ final class LargeMember {
         AtomicLong bytes = new AtomicLong();
         double diskBefore = DiskUsage.megabytes(List.of(data));
         Mark before = mark();
-        CompletableFuture<Void> received = Exchange.start(store.link(), Method.SNAPSHOT, out -> {},
+        CompletableFuture<Void> received = Exchange.start(
+                store.link(),
+                Method.SNAPSHOT,
+                out -> {},
                 response -> bytes.addAndGet(response.find(3) ? response.length() : 0)); // blob
         double peak = peakDiskUntil(received, "backup", List.of(data));
         Map<Metric, Double> values = since(before);
@@ -148,11 +151,16 @@ final class LargeMember {
     /** Lets the clients write for some time, and returns their writes a second. */
     private double write(Churn churn, Duration time) throws IOException, InterruptedException {
         Mark before = mark();
-        Exchange.await(churn.failure().copy().completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS), LIMIT, "writes");
+        Exchange.await(
+                churn.failure().copy().completeOnTimeout(null, time.toMillis(), TimeUnit.MILLISECONDS),
+                LIMIT,
+                "writes");
         return writesPerSecond(before);
     }
 
-    /** Waits for the end of some work, shows the progress, and returns the most megabytes in the directories meanwhile. */
+    /**
+     * Waits for the end of some work, shows the progress, and returns the most megabytes in the directories meanwhile.
+     */
     private double peakDiskUntil(CompletableFuture<?> work, String what, List<Path> directories)
             throws IOException, InterruptedException {
         Mark before = mark();

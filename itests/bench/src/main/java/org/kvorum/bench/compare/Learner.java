@@ -41,7 +41,10 @@ final class Learner implements AutoCloseable {
             Wire.bytes(out, 1, seat.peerUrl().getBytes(StandardCharsets.US_ASCII));
             Wire.number(out, 2, 1); // isLearner
         };
-        id = ask(Method.MEMBER_ADD, add, added -> added.find(2) ? added.enter(added).findNumber(1) : 0);
+        id = ask(
+                Method.MEMBER_ADD,
+                add,
+                added -> added.find(2) ? added.enter(added).findNumber(1) : 0);
         long index = ask(Method.STATUS, out -> {}, status -> status.findNumber(APPLIED_INDEX));
         process = cluster.join(seat, directory);
         links = Links.open(List.of(process.address()), 1, 1);
@@ -49,14 +52,19 @@ final class Learner implements AutoCloseable {
         look(links.all().get(0), index);
     }
 
-    private long ask(Method method, Payload request, ToLongFunction<WireReader> reader) throws IOException, InterruptedException {
+    private long ask(Method method, Payload request, ToLongFunction<WireReader> reader)
+            throws IOException, InterruptedException {
         AtomicLong result = new AtomicLong();
-        Exchange.await(Exchange.start(leader, method, request, response -> result.set(reader.applyAsLong(response))),
-                ANSWER_LIMIT, method.path());
+        Exchange.await(
+                Exchange.start(leader, method, request, response -> result.set(reader.applyAsLong(response))),
+                ANSWER_LIMIT,
+                method.path());
         return result.get();
     }
 
-    /** Asks for the status until the index is reached. A member that starts may refuse, so failures are repeated too. */
+    /**
+     * Asks for the status until the index is reached. A member that starts may refuse, so failures are repeated too.
+     */
     private void look(Link link, long index) {
         var unused = Exchange.start(link, Method.STATUS, out -> {}, status -> {
                     if (status.findNumber(APPLIED_INDEX) >= index) {
@@ -65,7 +73,8 @@ final class Learner implements AutoCloseable {
                 })
                 .whenComplete((done, refused) -> {
                     if (!caughtUp.isDone() && !link.loop().isShuttingDown()) {
-                        var unusedTimer = link.loop().schedule(() -> look(link, index), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                        var unusedTimer =
+                                link.loop().schedule(() -> look(link, index), LOOK_MILLIS, TimeUnit.MILLISECONDS);
                     }
                 });
     }

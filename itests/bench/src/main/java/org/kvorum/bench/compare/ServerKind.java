@@ -49,7 +49,8 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
 
     /** Returns the same server with a storage engine, which becomes a part of its name. */
     public ServerKind withEngine(String engine) {
-        return new ServerKind(name + "-" + engine, program, extraArguments, variables).with(List.of("--storage-engine", engine));
+        return new ServerKind(name + "-" + engine, program, extraArguments, variables)
+                .with(List.of("--storage-engine", engine));
     }
 
     /** Returns the command line of one member of a cluster with these seats. */

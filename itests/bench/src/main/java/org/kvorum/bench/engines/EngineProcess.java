@@ -11,9 +11,7 @@ import org.kvorum.env.system.SystemEnvironment;
  * workload. Prints one figure on each line.
  */
 final class EngineProcess {
-    /**
-     * The engines of this project. Their class names are not part of any interface, so they are listed only here.
-     */
+    /** The engines of this project. Their class names are not part of any interface, so they are listed only here. */
     static final Map<String, String> KNOWN = Map.of(
             "xodus", "org.kvorum.storage.xodus.XodusEngine",
             "rocksdb", "org.kvorum.storage.rocksdb.RocksEngine",

@@ -55,10 +55,12 @@ final class ApiServer {
      * @param phase from 0 to below 1; keeps the API servers from reading at the same moment
      */
     void read(Timing timing, double phase) {
-        run.every(READ_NANOS, phase, due ->
-                catchUp(Resource.PODS).thenRun(() -> run.record(run.reads, due, Ticks.nanos() - due)));
-        run.every(timing.scanNanos(), phase, due ->
-                forEachResource(resource -> new Listing(links.apply(resource), resource.prefix()).keysOnly()));
+        run.every(READ_NANOS, phase, due -> catchUp(Resource.PODS)
+                .thenRun(() -> run.record(run.reads, due, Ticks.nanos() - due)));
+        run.every(
+                timing.scanNanos(),
+                phase,
+                due -> forEachResource(resource -> new Listing(links.apply(resource), resource.prefix()).keysOnly()));
         run.every(timing.scanNanos(), (phase + 0.5) % 1, due -> listNamespace());
     }
 
@@ -80,7 +82,9 @@ final class ApiServer {
     /** Reads an absent key, linearizably. */
     static CompletableFuture<Long> currentRevision(Link link) {
         AtomicLong revision = new AtomicLong();
-        return Exchange.start(link, Method.RANGE,
+        return Exchange.start(
+                        link,
+                        Method.RANGE,
                         out -> Wire.bytes(out, 1, Resource.PODS.prefix().getBytes(StandardCharsets.US_ASCII)),
                         response -> revision.set(response.find(1) ? Txns.revision(response) : 0))
                 .thenApply(done -> revision.get());

@@ -37,7 +37,10 @@ public final class Churn implements AutoCloseable {
 
     private void write(Link link, StoredObject pod) {
         var unused = Exchange.start(
-                        link, Method.TXN, out -> Txns.write(out, contents, Write.put(pod), 0), response -> written(pod, response))
+                        link,
+                        Method.TXN,
+                        out -> Txns.write(out, contents, Write.put(pod), 0),
+                        response -> written(pod, response))
                 .whenComplete((done, cause) -> {
                     if (cause != null) {
                         failure.completeExceptionally(cause);

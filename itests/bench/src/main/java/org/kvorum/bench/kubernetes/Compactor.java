@@ -41,7 +41,8 @@ final class Compactor {
             return Exchange.start(link, Method.TXN, out -> Txns.putIfVersion(out, KEY, version, value), this::claimed)
                     .thenCompose(claimed -> target == 0
                             ? CompletableFuture.<Void>completedFuture(null)
-                            : Exchange.start(link, Method.COMPACT, out -> write(out, target, physical), response -> {}));
+                            : Exchange.start(
+                                    link, Method.COMPACT, out -> write(out, target, physical), response -> {}));
         });
         return last;
     }

@@ -53,8 +53,12 @@ public final class ControlPlane implements AutoCloseable {
     }
 
     /** Connects to a store, which must be new: it will be compacted. Of three members, each gets one API server. */
-    public static ControlPlane open(List<InetSocketAddress> members, Contents contents,
-            Supplier<Optional<ProcessUsage>> usage, Progress progress) throws IOException, InterruptedException {
+    public static ControlPlane open(
+            List<InetSocketAddress> members,
+            Contents contents,
+            Supplier<Optional<ProcessUsage>> usage,
+            Progress progress)
+            throws IOException, InterruptedException {
         ControlPlane plane =
                 new ControlPlane(Engine.open(members, API_SERVERS * RESOURCES.size(), 1, usage, progress), contents);
         try {
@@ -85,7 +89,11 @@ public final class ControlPlane implements AutoCloseable {
                 .mapToObj(number -> new ApiServer(run, resource -> link(number, resource)))
                 .toList();
         EventLeases leases = new EventLeases(run, link(0, Resource.EVENTS));
-        await(run, START_LIMIT, "the first compaction", () -> CompletableFuture.allOf(compactor.compactAll(), leases.grant()));
+        await(
+                run,
+                START_LIMIT,
+                "the first compaction",
+                () -> CompletableFuture.allOf(compactor.compactAll(), leases.grant()));
         long startNanos = Ticks.nanos();
         await(run, START_LIMIT, "the start of the API servers", () -> all(servers, server -> server.start(model)));
         double startSeconds = (Ticks.nanos() - startNanos) / 1e9;
@@ -101,8 +109,16 @@ public final class ControlPlane implements AutoCloseable {
         await(run, END_LIMIT, "the last events", () -> all(servers, ApiServer::catchUp));
         loop.submit(() -> servers.forEach(ApiServer::stop)).sync();
         run.ledger.requireComplete();
-        return new Outcome(nodes, !run.aborted.isDone(), startSeconds, p99(run.writes), p99(run.events),
-                p99(run.eventsSinceDue), p99(run.reads), before, after);
+        return new Outcome(
+                nodes,
+                !run.aborted.isDone(),
+                startSeconds,
+                p99(run.writes),
+                p99(run.events),
+                p99(run.eventsSinceDue),
+                p99(run.reads),
+                before,
+                after);
     }
 
     private void begin(Run run, List<ApiServer> servers, EventLeases leases, int nodes, Timing timing) {
@@ -119,11 +135,12 @@ public final class ControlPlane implements AutoCloseable {
     /** Starts work on the event loop, and waits for its end or for a failure of the run. */
     private void await(Run run, Duration limit, String what, Supplier<CompletableFuture<Void>> work)
             throws IOException, InterruptedException {
-        CompletableFuture<Void> done = CompletableFuture.supplyAsync(work, loop).thenCompose(Function.identity());
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, loop);
         Exchange.await(CompletableFuture.anyOf(run.failure, done), limit, what);
     }
 
-    private static CompletableFuture<Void> all(List<ApiServer> servers, Function<ApiServer, CompletableFuture<Void>> work) {
+    private static CompletableFuture<Void> all(
+            List<ApiServer> servers, Function<ApiServer, CompletableFuture<Void>> work) {
         return CompletableFuture.allOf(servers.stream().map(work).toArray(CompletableFuture<?>[]::new));
     }
 

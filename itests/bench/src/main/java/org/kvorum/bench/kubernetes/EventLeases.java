@@ -32,7 +32,10 @@ final class EventLeases {
         askedNanos = Ticks.nanos();
         keys = 0;
         return Exchange.start(
-                link, Method.LEASE_GRANT, out -> Wire.number(out, 1, TTL_SECONDS), response -> id = response.findNumber(2));
+                link,
+                Method.LEASE_GRANT,
+                out -> Wire.number(out, 1, TTL_SECONDS),
+                response -> id = response.findNumber(2));
     }
 
     /** Returns the ID of the lease for one more event. */

@@ -53,7 +53,9 @@ final class History {
         return writes - compactedWrites * (VERSIONS - 1) / VERSIONS;
     }
 
-    /** Returns the revision in the middle of the writes that are not compacted, and counts those before as compacted. */
+    /**
+     * Returns the revision in the middle of the writes that are not compacted, and counts those before as compacted.
+     */
     synchronized long compactHalf() {
         Map.Entry<Long, Long> middle = marks.floorEntry((compactedWrites + writes) / 2);
         compactedWrites = middle.getKey();

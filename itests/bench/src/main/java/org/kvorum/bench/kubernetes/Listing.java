@@ -74,7 +74,9 @@ final class Listing {
     }
 
     private CompletableFuture<Listing> otherPages(long total) {
-        return more ? nextPage().thenCompose(done -> otherPages(total)) : CompletableFuture.completedFuture(checked(total));
+        return more
+                ? nextPage().thenCompose(done -> otherPages(total))
+                : CompletableFuture.completedFuture(checked(total));
     }
 
     private CompletableFuture<Void> range(int field, long value) {

@@ -15,8 +15,16 @@ import org.kvorum.bench.load.Meter;
  * @param before the counters at the end of the warm-up; operations are writes
  * @param after the counters at the end of the measured time
  */
-public record Outcome(int nodes, boolean completed, double startSeconds, double writeMillis, double eventMillis,
-        double eventSinceDueMillis, double readMillis, Meter.Reading before, Meter.Reading after) {
+public record Outcome(
+        int nodes,
+        boolean completed,
+        double startSeconds,
+        double writeMillis,
+        double eventMillis,
+        double eventSinceDueMillis,
+        double readMillis,
+        Meter.Reading before,
+        Meter.Reading after) {
 
     private static final double WRITE_MILLIS_MAX = 100;
     private static final double EVENT_MILLIS_MAX = 50;

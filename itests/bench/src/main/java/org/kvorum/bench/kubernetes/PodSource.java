@@ -29,17 +29,20 @@ import org.kvorum.bench.kubernetes.Template.Scope;
 
 /**
  * The source of the {@link Template} of a pod: an application and a proxy, with the fields that a controller and a
- * kubelet write. A workload has its own names, images and settings; a pod its own name, UID, node, addresses and
- * times; a version its own times and container ID.
+ * kubelet write. A workload has its own names, images and settings; a pod its own name, UID, node, addresses and times;
+ * a version its own times and container ID.
  */
 final class PodSource {
 
-    private static final List<String> WORDS = List.of(("access account address agent audit backend batch broker bucket"
-            + " buffer cache catalog checkout client cluster collector config database deadline debug domain endpoint"
-            + " exporter feature flush format gateway group header health host index interval inventory issuer ledger"
-            + " level limit listen locale logging metrics mode network offset origin payment policy pool profile queue"
-            + " quota region replica retry route runtime sampler schema search secret session shard storage stream"
-            + " tenant thread timeout token topic tracing upstream vault version window worker zone").split(" ", -1));
+    private static final String VOCABULARY = """
+            access account address agent audit backend batch broker bucket buffer cache catalog checkout client
+            cluster collector config database deadline debug domain endpoint exporter feature flush format gateway
+            group header health host index interval inventory issuer ledger level limit listen locale logging
+            metrics mode network offset origin payment policy pool profile queue quota region replica retry route
+            runtime sampler schema search secret session shard storage stream tenant thread timeout token topic
+            tracing upstream vault version window worker zone
+            """;
+    private static final List<String> WORDS = List.of(VOCABULARY.strip().split("\\s+", -1));
     private static final List<String> CONDITIONS =
             List.of("PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled");
     private static final String TOKEN = "kube-api-access-" + variable(Scope.OBJECT, Form.NAME, 2, 5);
@@ -63,8 +66,12 @@ final class PodSource {
     }
 
     private Container container(int number, String name, int settings) {
-        return new Container(number, name,
-                Stream.generate(() -> words("_", 2).toUpperCase(Locale.ROOT)).limit(settings).toList(),
+        return new Container(
+                number,
+                name,
+                Stream.generate(() -> words("_", 2).toUpperCase(Locale.ROOT))
+                        .limit(settings)
+                        .toList(),
                 Stream.generate(this::value).limit(settings).toList());
     }
 
@@ -95,8 +102,16 @@ final class PodSource {
         String annotations =
                 pairs(ANNOTATIONS, variable(Scope.WORKLOAD, Form.HEX, 3, 64), "true", "2026-09-21T14:13:20Z");
         String owner = message("ReplicaSet", REPLICA_SET, uid(Scope.WORKLOAD, 10), "apps/v1");
-        return message(POD, REPLICA_SET + "-", NAMESPACE, uid(Scope.OBJECT, 10), time(Scope.OBJECT, 0), labels,
-                annotations, owner, managedFields());
+        return message(
+                POD,
+                REPLICA_SET + "-",
+                NAMESPACE,
+                uid(Scope.OBJECT, 10),
+                time(Scope.OBJECT, 0),
+                labels,
+                annotations,
+                owner,
+                managedFields());
     }
 
     private static String pairs(String names, String... values) {
@@ -117,18 +132,38 @@ final class PodSource {
         String volumes = message(token, message("config", APP + "-config"), message("scratch", "Memory"));
         String tolerations = repeated(Stream.of("not-ready", "unreachable")
                 .map(taint -> message("node.kubernetes.io/" + taint, "Exists", "", "NoExecute")));
-        return message(volumes, repeated(containers.stream().map(PodSource::spec)), "Always", "ClusterFirst", APP, APP,
-                NODE, "default-scheduler", tolerations, "PreemptLowerPriority",
+        return message(
+                volumes,
+                repeated(containers.stream().map(PodSource::spec)),
+                "Always",
+                "ClusterFirst",
+                APP,
+                APP,
+                NODE,
+                "default-scheduler",
+                tolerations,
+                "PreemptLowerPriority",
                 message("topology.kubernetes.io/zone", "ScheduleAnyway", pairs("app.kubernetes.io/name", APP)));
     }
 
     private static String spec(Container container) {
-        String mounts = message(message("config", "/etc/" + container.name), message("scratch", "/tmp"),
+        String mounts = message(
+                message("config", "/etc/" + container.name),
+                message("scratch", "/tmp"),
                 message(TOKEN, "/var/run/secrets/kubernetes.io/serviceaccount"));
-        return message(container.name, image(container) + ":" + version(container.number), message("http", "TCP"),
+        return message(
+                container.name,
+                image(container) + ":" + version(container.number),
+                message("http", "TCP"),
                 pairs(String.join(" ", container.settings), container.values.toArray(String[]::new)),
-                resources(container), mounts, message("/healthz", "http", "HTTP"), message("/readyz", "http", "HTTP"),
-                "/dev/termination-log", "IfNotPresent", message("ALL", "RuntimeDefault"), "File");
+                resources(container),
+                mounts,
+                message("/healthz", "http", "HTTP"),
+                message("/readyz", "http", "HTTP"),
+                "/dev/termination-log",
+                "IfNotPresent",
+                message("ALL", "RuntimeDefault"),
+                "File");
     }
 
     private static String resources(Container container) {
@@ -137,45 +172,75 @@ final class PodSource {
     }
 
     private String status() {
-        String conditions = repeated(IntStream.range(0, CONDITIONS.size()).mapToObj(i ->
-                message(CONDITIONS.get(i), "True", "", time(i % 2 == 0 ? Scope.VERSION : Scope.OBJECT, i), "", "")));
-        return message("Running", conditions, HOST_IP, POD_IP, time(Scope.OBJECT, 1),
-                repeated(containers.stream().map(PodSource::status)), "Burstable", message(POD_IP), message(HOST_IP));
+        String conditions = repeated(IntStream.range(0, CONDITIONS.size())
+                .mapToObj(i -> message(
+                        CONDITIONS.get(i), "True", "", time(i % 2 == 0 ? Scope.VERSION : Scope.OBJECT, i), "", "")));
+        return message(
+                "Running",
+                conditions,
+                HOST_IP,
+                POD_IP,
+                time(Scope.OBJECT, 1),
+                repeated(containers.stream().map(PodSource::status)),
+                "Burstable",
+                message(POD_IP),
+                message(HOST_IP));
     }
 
     private static String status(Container container) {
         Scope runs = container.number == 0 ? Scope.VERSION : Scope.OBJECT;
-        return message(container.name, message(time(runs, 6)), image(container) + ":" + version(container.number),
+        return message(
+                container.name,
+                message(time(runs, 6)),
+                image(container) + ":" + version(container.number),
                 image(container) + "@sha256:" + variable(Scope.WORKLOAD, Form.HEX, 40 + container.number, 64),
-                "containerd://" + variable(runs, Form.HEX, 40, 64), resources(container),
+                "containerd://" + variable(runs, Form.HEX, 40, 64),
+                resources(container),
                 message(TOKEN, "/var/run/secrets/kubernetes.io/serviceaccount", "Disabled"));
     }
 
     String managedFields() {
-        String metadata = set("f:metadata", set("f:annotations", leaves(". " + ANNOTATIONS)), leaves("generateName"),
+        String metadata = set(
+                "f:metadata",
+                set("f:annotations", leaves(". " + ANNOTATIONS)),
+                leaves("generateName"),
                 set("f:labels", leaves(". " + LABELS)),
                 set("f:ownerReferences", leaves("."), item("uid", uid(Scope.WORKLOAD, 10))));
-        String spec = set("f:spec",
-                set("f:containers", containers.stream().map(PodSource::managedFields).toArray(String[]::new)),
+        String spec = set(
+                "f:spec",
+                set(
+                        "f:containers",
+                        containers.stream().map(PodSource::managedFields).toArray(String[]::new)),
                 leaves("dnsPolicy enableServiceLinks restartPolicy schedulerName securityContext serviceAccount"
                         + " serviceAccountName terminationGracePeriodSeconds topologySpreadConstraints"),
-                set("f:volumes", item("name", "config", leaves(". configMap name")),
+                set(
+                        "f:volumes",
+                        item("name", "config", leaves(". configMap name")),
                         item("name", "scratch", leaves(". emptyDir name"))));
-        String status = set("f:status",
-                set("f:conditions", CONDITIONS.stream()
-                        .map(type -> item("type", type, leaves(". lastProbeTime lastTransitionTime status type")))
-                        .toArray(String[]::new)),
+        String status = set(
+                "f:status",
+                set(
+                        "f:conditions",
+                        CONDITIONS.stream()
+                                .map(type ->
+                                        item("type", type, leaves(". lastProbeTime lastTransitionTime status type")))
+                                .toArray(String[]::new)),
                 leaves("containerStatuses hostIP hostIPs phase podIP startTime"),
                 set("f:podIPs", item("ip", POD_IP, leaves(". ip"))));
-        return message(manager("kube-controller-manager", Scope.OBJECT, "{" + metadata + "," + spec + "}"),
+        return message(
+                manager("kube-controller-manager", Scope.OBJECT, "{" + metadata + "," + spec + "}"),
                 manager("kubelet", Scope.VERSION, "{" + status + "}"));
     }
 
     private static String managedFields(Container container) {
-        return item("name", container.name,
-                set("f:env", container.settings.stream()
-                        .map(name -> item("name", name, leaves(". name value")))
-                        .toArray(String[]::new)),
+        return item(
+                "name",
+                container.name,
+                set(
+                        "f:env",
+                        container.settings.stream()
+                                .map(name -> item("name", name, leaves(". name value")))
+                                .toArray(String[]::new)),
                 leaves("image imagePullPolicy name ports terminationMessagePath terminationMessagePolicy"),
                 set("f:livenessProbe", leaves("failureThreshold httpGet periodSeconds timeoutSeconds")),
                 set("f:resources", set("f:limits", leaves("cpu memory")), set("f:requests", leaves("cpu memory"))),

@@ -28,7 +28,8 @@ public final class PodStore implements AutoCloseable {
     private final SplittableRandom random = new SplittableRandom(1);
 
     /** Connects to a new store. */
-    public PodStore(InetSocketAddress member, Contents contents, Progress progress) throws IOException, InterruptedException {
+    public PodStore(InetSocketAddress member, Contents contents, Progress progress)
+            throws IOException, InterruptedException {
         this.engine = Engine.open(List.of(member), CONNECTIONS, 1, Optional::empty, progress);
         this.contents = contents;
     }

@@ -3,8 +3,8 @@ package org.kvorum.bench.kubernetes;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -30,7 +30,7 @@ final class Run {
 
     private final EventLoop loop;
     private final Timing timing;
-    private final Set<CompletableFuture<?>> running = new HashSet<>();
+    private final List<CompletableFuture<?>> running = new ArrayList<>();
     private long measuredFromNanos;
 
     Run(EventLoop loop, Timing timing) {
@@ -45,7 +45,8 @@ final class Run {
 
     /** Returns whether work that is due at this time is left out. */
     boolean isOver(long dueNanos) {
-        return aborted.isDone() || dueNanos - measuredFromNanos >= timing.duration().toNanos();
+        return aborted.isDone()
+                || dueNanos - measuredFromNanos >= timing.duration().toNanos();
     }
 
     void fail(Throwable cause) {
@@ -77,7 +78,7 @@ final class Run {
     void track(CompletableFuture<?> work) {
         running.add(work);
         var unused = work.whenComplete((result, cause) -> {
-            running.remove(work);
+            running.removeIf(CompletableFuture::isDone);
             if (cause != null) {
                 fail(cause);
             }
@@ -101,7 +102,10 @@ final class Run {
      */
     void every(long periodNanos, double phase, LongFunction<CompletableFuture<?>> work) {
         long now = Ticks.nanos();
-        repeat(now + Math.floorMod(measuredFromNanos + (long) (phase * periodNanos) - now, periodNanos), periodNanos, work);
+        repeat(
+                now + Math.floorMod(measuredFromNanos + (long) (phase * periodNanos) - now, periodNanos),
+                periodNanos,
+                work);
     }
 
     private void repeat(long dueNanos, long periodNanos, LongFunction<CompletableFuture<?>> work) {

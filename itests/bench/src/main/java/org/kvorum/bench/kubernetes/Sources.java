@@ -29,18 +29,24 @@ final class Sources {
     private Sources() {}
 
     static String key(Resource resource) {
-        return resource.prefix() + switch (resource) {
-            case LEASES -> LEASES + "/" + NODE;
-            case PODS -> NAMESPACE + "/" + POD;
-            case EVENTS -> NAMESPACE + "/" + EVENT;
-        };
+        return resource.prefix()
+                + switch (resource) {
+                    case LEASES -> LEASES + "/" + NODE;
+                    case PODS -> NAMESPACE + "/" + POD;
+                    case EVENTS -> NAMESPACE + "/" + EVENT;
+                };
     }
 
     static String lease() {
         String owner = message("Node", NODE, uid(Scope.OBJECT, 20), "v1");
-        String fields = "{" + set("f:metadata", set("f:ownerReferences", item("uid", uid(Scope.OBJECT, 20))))
-                + "," + set("f:spec", leaves("holderIdentity leaseDurationSeconds renewTime")) + "}";
-        String metadata = message(NODE, LEASES, uid(Scope.OBJECT, UID), time(Scope.OBJECT, 0), owner,
+        String fields = "{" + set("f:metadata", set("f:ownerReferences", item("uid", uid(Scope.OBJECT, 20)))) + ","
+                + set("f:spec", leaves("holderIdentity leaseDurationSeconds renewTime")) + "}";
+        String metadata = message(
+                NODE,
+                LEASES,
+                uid(Scope.OBJECT, UID),
+                time(Scope.OBJECT, 0),
+                owner,
                 manager("kubelet", Scope.VERSION, fields));
         String renewed = time(Scope.VERSION, 0) + variable(Scope.VERSION, Form.HEX, 1, 5);
         return envelope("coordination.k8s.io/v1", "Lease", message(metadata, message(NODE, "(", renewed)));
@@ -48,11 +54,24 @@ final class Sources {
 
     static String event() {
         String fields = "{" + leaves("count firstTimestamp involvedObject lastTimestamp message reason type") + "}";
-        String metadata = message(EVENT, NAMESPACE, uid(Scope.OBJECT, UID), time(Scope.OBJECT, 0),
+        String metadata = message(
+                EVENT,
+                NAMESPACE,
+                uid(Scope.OBJECT, UID),
+                time(Scope.OBJECT, 0),
                 manager("kubelet", Scope.OBJECT, fields));
         String involved = message("Pod", NAMESPACE, POD, uid(Scope.OBJECT, 20), "v1");
-        return envelope("v1", "Event", message(metadata, involved, "Started", "Started container " + APP,
-                message("kubelet", NODE), time(Scope.OBJECT, 0), "Normal"));
+        return envelope(
+                "v1",
+                "Event",
+                message(
+                        metadata,
+                        involved,
+                        "Started",
+                        "Started container " + APP,
+                        message("kubelet", NODE),
+                        time(Scope.OBJECT, 0),
+                        "Normal"));
     }
 
     static String envelope(String apiVersion, String kind, String object) {

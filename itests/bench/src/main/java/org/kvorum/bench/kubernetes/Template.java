@@ -66,7 +66,8 @@ final class Template {
      */
     @SuppressWarnings("EnumOrdinal") // only the constructor reads them
     static String variable(Scope scope, Form form, int name, int length) {
-        return String.valueOf((char) (VARIABLE | scope.ordinal() << 11 | form.ordinal() << 8 | name)).repeat(length);
+        return String.valueOf((char) (VARIABLE | scope.ordinal() << 11 | form.ordinal() << 8 | name))
+                .repeat(length);
     }
 
     /** Returns the workload of an object. Objects that follow each other belong to different ones. */
@@ -82,11 +83,12 @@ final class Template {
     byte[] render(long object, int version) {
         byte[] out = bytes.clone();
         for (Slot slot : slots) {
-            long owner = switch (slot.scope) {
-                case WORKLOAD -> -1L - workload(object);
-                case OBJECT -> object << 20;
-                case VERSION -> (object << 20) + version;
-            };
+            long owner =
+                    switch (slot.scope) {
+                        case WORKLOAD -> -1L - workload(object);
+                        case OBJECT -> object << 20;
+                        case VERSION -> (object << 20) + version;
+                    };
             long seed = hash(hash(owner) + slot.name);
             switch (slot.form) {
                 case HEX -> random(out, slot, HEX, seed);

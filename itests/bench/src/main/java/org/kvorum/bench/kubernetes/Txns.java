@@ -50,7 +50,8 @@ final class Txns {
 
     /** Appends a put to the successful branch of a TxnRequest. */
     static void put(ByteBuf out, byte[] key, byte[] value, long lease) {
-        int bytes = Wire.fieldBytes(key.length) + Wire.fieldBytes(value.length)
+        int bytes = Wire.fieldBytes(key.length)
+                + Wire.fieldBytes(value.length)
                 + (lease == 0 ? 0 : Wire.numberBytes(lease));
         Wire.head(out, 2, Wire.fieldBytes(bytes)); // success
         Wire.head(out, 2, bytes); // request_put

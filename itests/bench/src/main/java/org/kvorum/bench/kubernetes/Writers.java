@@ -40,7 +40,13 @@ final class Writers {
      * @param links chooses the connection for a write
      * @param answered counts the answered writes
      */
-    Writers(Run run, Model model, Contents contents, Function<Resource, Link> links, EventLeases leases, AtomicLong answered) {
+    Writers(
+            Run run,
+            Model model,
+            Contents contents,
+            Function<Resource, Link> links,
+            EventLeases leases,
+            AtomicLong answered) {
         this.run = run;
         this.model = model;
         this.contents = contents;
@@ -64,7 +70,9 @@ final class Writers {
                 wake();
                 return;
             }
-            if (run.failure.isDone() || inFlight == IN_FLIGHT_MAX || model.peek().object().busy) {
+            if (run.failure.isDone()
+                    || inFlight == IN_FLIGHT_MAX
+                    || model.peek().object().busy) {
                 return;
             }
             // The rest of the last cycle is sent at once.

@@ -174,7 +174,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Waits for the end of the run, at most for {@code limit}, and reports the progress. */
-    public void await(CompletableFuture<Void> finished, Duration limit, String what, Meter meter) throws InterruptedException {
+    public void await(CompletableFuture<Void> finished, Duration limit, String what, Meter meter)
+            throws InterruptedException {
         long startNanos = Ticks.nanos();
         long endNanos = startNanos + limit.toNanos();
         Meter.Reading last = meter.read();

@@ -39,10 +39,11 @@ public final class Exchange extends Call {
     public static CompletableFuture<Void> start(
             Link link, Method method, Payload request, Consumer<WireReader> responses) {
         Exchange exchange = new Exchange(method, responses);
-        link.loop().execute(() -> link.whenUp(connection -> {
-            connection.unary(exchange, method, request);
-            connection.flush();
-        }));
+        link.loop()
+                .execute(() -> link.whenUp(connection -> {
+                    connection.unary(exchange, method, request);
+                    connection.flush();
+                }));
         return exchange.ended;
     }
 
@@ -54,7 +55,8 @@ public final class Exchange extends Call {
             if (failed.getCause() instanceof RuntimeException unchecked) {
                 throw unchecked;
             }
-            throw new IOException(Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
+            throw new IOException(
+                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
         } catch (TimeoutException none) {
             throw new IOException(what + ": not done within " + limit.toSeconds() + " s", none);
         }

@@ -17,7 +17,8 @@ public final class Meter {
     private final long ownPid = ProcessHandle.current().pid();
 
     /** The counters at one moment; {@code server} is null if its process is unknown. */
-    public record Reading(long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
+    public record Reading(
+            long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
 
         public double secondsSince(Reading earlier) {
             return (nanos - earlier.nanos) / 1e9;

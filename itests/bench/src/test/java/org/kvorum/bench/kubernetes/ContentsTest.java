@@ -20,7 +20,10 @@ class ContentsTest {
 
     @Test
     void objectsHaveTheSizesOfRealOnes() {
-        int[] sizes = IntStream.range(0, 2_000).map(number -> pod(number, 1).length).sorted().toArray();
+        int[] sizes = IntStream.range(0, 2_000)
+                .map(number -> pod(number, 1).length)
+                .sorted()
+                .toArray();
         assertThat(sizes[1_000]).isBetween(9_500, 10_500);
         assertThat(IntStream.of(sizes).filter(size -> size > 70_000).count()).isBetween(10L, 40L);
         assertThat(new PodSource(1, Contents.SETTINGS).managedFields().length()).isBetween(4_500, 5_500);
@@ -38,7 +41,10 @@ class ContentsTest {
     @Test
     void eachObjectHasItsOwnKey() {
         for (Resource resource : Resource.values()) {
-            assertThat(IntStream.range(0, 30_000).mapToObj(number -> text(PLAIN.key(resource, number))).distinct().count())
+            assertThat(IntStream.range(0, 30_000)
+                            .mapToObj(number -> text(PLAIN.key(resource, number)))
+                            .distinct()
+                            .count())
                     .isEqualTo(30_000);
         }
     }
@@ -47,7 +53,10 @@ class ContentsTest {
     void versionsDifferInAFewBytes() {
         byte[] first = pod(7, 1);
         byte[] second = pod(7, 2);
-        assertThat(IntStream.range(0, first.length).filter(i -> first[i] != second[i]).count()).isBetween(40L, 200L);
+        assertThat(IntStream.range(0, first.length)
+                        .filter(i -> first[i] != second[i])
+                        .count())
+                .isBetween(40L, 200L);
     }
 
     @Test
@@ -60,7 +69,8 @@ class ContentsTest {
     void encryptedVersionsHaveTheSameSizeAndDoNotShrinkEvenTogether() {
         byte[] first = ENCRYPTED.value(Resource.PODS, 7, 1);
         byte[] second = ENCRYPTED.value(Resource.PODS, 7, 2);
-        byte[] both = ByteBuffer.allocate(2 * first.length).put(first).put(second).array();
+        byte[] both =
+                ByteBuffer.allocate(2 * first.length).put(first).put(second).array();
         assertThat(first).hasSameSizeAs(pod(7, 1));
         assertThat(deflated(both)).isGreaterThan(both.length * 99 / 100);
     }

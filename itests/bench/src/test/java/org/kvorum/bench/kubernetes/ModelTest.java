@@ -42,15 +42,17 @@ class ModelTest {
         assertThat(counts).isEqualTo(Map.of("LEASES create", 100, "PODS create", 3_000));
         counts.clear();
         runSeconds(100, 1);
-        assertThat(counts).isEqualTo(
-                Map.of("LEASES update", 10, "PODS create", 2, "PODS update", 8, "PODS delete", 2, "EVENTS create", 6));
+        assertThat(counts)
+                .isEqualTo(Map.of(
+                        "LEASES update", 10, "PODS create", 2, "PODS update", 8, "PODS delete", 2, "EVENTS create", 6));
     }
 
     @Test
     void aPodHasFiveVersionsWhenItIsDeleted() {
         model.resize(20).forEach(this::apply);
         runSeconds(20, 3_000);
-        List<Integer> versions = Stream.generate(model::take).limit(1_400)
+        List<Integer> versions = Stream.generate(model::take)
+                .limit(1_400)
                 .peek(this::apply)
                 .filter(Write::deletes)
                 .map(write -> write.object().version)
@@ -65,7 +67,9 @@ class ModelTest {
             runSeconds(nodes, 500);
             assertThat(model.count(Resource.PODS)).isEqualTo(30L * nodes);
             for (Resource resource : Resource.values()) {
-                assertThat(existing.stream().filter(object -> object.resource == resource).count())
+                assertThat(existing.stream()
+                                .filter(object -> object.resource == resource)
+                                .count())
                         .isEqualTo(model.count(resource));
             }
         }

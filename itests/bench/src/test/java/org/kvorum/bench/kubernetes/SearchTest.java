@@ -15,7 +15,8 @@ class SearchTest {
         "9999, 250 500 1000 1500, 1500",
         "800, 250 500 1000 707 840 770, 770",
         "130, 250 125 176 148 136, 125",
-        "0, 250 125 62 31 15 7 3 1, 0"})
+        "0, 250 125 62 31 15 7 3 1, 0"
+    })
     void itDoublesAndThenNarrows(int capacity, String tries, int largest) {
         StringJoiner tried = new StringJoiner(" ");
         Search search = Search.of(250, 1_500);
