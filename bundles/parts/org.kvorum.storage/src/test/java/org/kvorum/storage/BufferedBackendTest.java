@@ -411,6 +411,22 @@ final class BufferedBackendTest {
     }
 
     @Test
+    void freedPagesDoNotCountIfTheEngineReclaimsByItself() {
+        store.reclaimsByItself = true;
+        var compaction = new WriteBatch();
+        for (int i = 0; i < 20; i++) {
+            backend.put(Bucket.KEY, key(i), Bytes.wrap(new byte[4140]));
+            compaction.delete(Bucket.KEY, key(i));
+        }
+        commit();
+        assertThat(backend.sizeBytes()).isGreaterThan(20 * 4140);
+        var compacted = backend.writeBehind(compaction);
+        commit();
+        assertThat(compacted).isCompleted();
+        assertThat(backend.sizeBytes()).isEqualTo(backend.sizeInUseBytes()).isLessThan(32_768);
+    }
+
+    @Test
     void deleteOfAnExistingRecordCountsTheSizeThatItsCallerHasRead() {
         for (int i = 0; i < 8; i++) {
             backend.put(Bucket.KEY, key(i), Bytes.wrap(new byte[4140]));
@@ -678,6 +694,7 @@ final class BufferedBackendTest {
     /** A store that keeps its data when it is closed, and can be made to fail. */
     private static final class KeptStore implements Store {
         private boolean complete;
+        private boolean reclaimsByItself;
         private final Store memory = new MemoryEngine().open(new StoreOptions(Path.of("unused"), 0, true));
         private final List<WriteBatch> batches = new ArrayList<>();
         private boolean broken;
@@ -696,6 +713,11 @@ final class BufferedBackendTest {
             }
             batches.add(batch);
             memory.write(batch);
+        }
+
+        @Override
+        public boolean reclaimsByItself() {
+            return reclaimsByItself;
         }
 
         @Override

@@ -111,6 +111,17 @@ class CrashTest {
     }
 
     @Test
+    void nothingAcknowledgedIsLostWithThePluginForRocksDb(@TempDir Path directory) throws Exception {
+        run(
+                directory,
+                ROUNDS_WITH_SMALL_SNAPSHOTS,
+                RocksDbPluginTest.install(directory),
+                "--storage-engine=rocksdb",
+                "--snapshot-count=500",
+                "--max-wals=2");
+    }
+
+    @Test
     void nothingAcknowledgedIsLostWhenItEndsAtAFailPoint(@TempDir Path directory) throws Exception {
         var points = new ArrayList<>(FAIL_POINTS);
         Collections.shuffle(points, random);

@@ -98,7 +98,8 @@ public final class StoppedMember implements AutoCloseable {
                 .find(name)
                 .orElseThrow(() -> new IOException("the data in " + options.dataDirectory()
                         + " lies in the storage engine " + name + ", which is not installed; installed engines: "
-                        + String.join(", ", parts.engines().names())));
+                        + String.join(", ", parts.engines().names())
+                        + "; name the folder of its plugin with --plugins-dir"));
     }
 
     public StateFiles files() {

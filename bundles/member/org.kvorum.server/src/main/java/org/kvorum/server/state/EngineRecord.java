@@ -92,6 +92,10 @@ public final class EngineRecord {
             line.log("waiting for a bundle that brings the storage engine");
         } else {
             line.addKeyValue("configured-storage-engine", configured)
+                    .addKeyValue(
+                            "hint",
+                            "add the plugin of the engine; if there is none, start a version of Kvorum that has the"
+                                    + " engine and run 'storage switch bbolt', or replace this member")
                     .log("waiting for a bundle that brings the storage engine: it holds the data of this member,"
                             + " regardless of --storage-engine");
         }

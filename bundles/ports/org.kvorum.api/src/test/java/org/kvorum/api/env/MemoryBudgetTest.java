@@ -32,6 +32,12 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void nativeMemoryIsAQuarterOfTheHeapUpToALimit() {
+        assertThat(new MemoryBudget(1024 * MIB).nativePart()).isEqualTo(256 * MIB);
+        assertThat(new MemoryBudget(16384 * MIB).nativePart()).isEqualTo(2048 * MIB);
+    }
+
+    @Test
     void membersDivideAShare() {
         var budget = new MemoryBudget(1024 * MIB);
         try (var first = budget.join();
@@ -39,6 +45,7 @@ class MemoryBudgetTest {
             first.measureData(() -> 3);
             second.measureData(() -> 4);
             assertThat(budget.part(Share.LOG)).isEqualTo(32 * MIB);
+            assertThat(budget.nativePart()).isEqualTo(128 * MIB);
             assertThat(budget.dataBytes()).isEqualTo(7);
         }
         assertThat(budget.part(Share.LOG)).isEqualTo(64 * MIB);
