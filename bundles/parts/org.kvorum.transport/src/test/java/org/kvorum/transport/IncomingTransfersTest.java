@@ -50,8 +50,10 @@ final class IncomingTransfersTest {
             assertThat(resume(node, "2", snapshot(7), PART, DATABASE)).isEqualTo(409);
             assertThat(resume(node, "1", snapshot(8), PART, DATABASE)).isEqualTo(409);
             assertThat(resume(node, "1", snapshot(7), PART + 1, DATABASE)).isEqualTo(409);
-            assertThat(resume(node, "1", snapshot(7), PART, DATABASE + " and more")).isEqualTo(409);
-            assertThat(resume(node, "1", snapshot(7), PART, "THE whole database")).isEqualTo(500);
+            assertThat(resume(node, "1", snapshot(7), PART, DATABASE + " and more"))
+                    .isEqualTo(409);
+            assertThat(resume(node, "1", snapshot(7), PART, "THE whole database"))
+                    .isEqualTo(500);
             assertThat(sizes(node)).isEmpty();
             assertThat(node.messages).isEmpty();
         }
@@ -62,7 +64,10 @@ final class IncomingTransfersTest {
         try (var node = Node.patient(0xa, directory)) {
             begin(node, "1").close();
             assertThat(offset(node, "1")).isPresent();
-            assertThat(new Wire(node).post("/raft/snapshot", body(snapshot(8), "other")).statusCode()).isEqualTo(204);
+            assertThat(new Wire(node)
+                            .post("/raft/snapshot", body(snapshot(8), "other"))
+                            .statusCode())
+                    .isEqualTo(204);
             assertThat(offset(node, "1")).isEmpty();
             assertThat(sizes(node)).containsExactly(5L);
         }
@@ -118,11 +123,14 @@ final class IncomingTransfersTest {
 
     private static int resume(Node node, String transfer, Message message, int offset, String database)
             throws Exception {
-        var checksum = Bytes.bigEndian((long) Castagnoli.update(0, Bytes.utf8(database))).slice(4, 8);
+        var checksum = Bytes.bigEndian((long) Castagnoli.update(0, Bytes.utf8(database)))
+                .slice(4, 8);
         return new Wire(node)
                 .with(ResumeMessage.TRANSFER, transfer)
                 .with(ResumeMessage.OFFSET, Integer.toHexString(offset))
-                .post("/raft/snapshot", body(message, database.substring(offset)).concat(checksum))
+                .post(
+                        "/raft/snapshot",
+                        body(message, database.substring(offset)).concat(checksum))
                 .statusCode();
     }
 

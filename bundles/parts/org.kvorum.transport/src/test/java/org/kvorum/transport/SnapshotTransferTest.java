@@ -134,7 +134,8 @@ final class SnapshotTransferTest {
         peer.createContext("/raft/snapshot", HttpExchange::close);
         peer.start();
         try (var a = Node.patient(0xa, directory)) {
-            a.transport.addPeer(0xb, List.of("http://127.0.0.1:" + peer.getAddress().getPort()));
+            a.transport.addPeer(
+                    0xb, List.of("http://127.0.0.1:" + peer.getAddress().getPort()));
             var database = new Database(BIG, BIG);
             a.transport.sendSnapshot(new Message.InstallSnapshot(0xb, a.id, 1, Snapshot.EMPTY), database);
             Await.until("the failure is told", () -> !a.snapshots.isEmpty());

@@ -174,8 +174,8 @@ final class TreeCursor {
     }
 
     /**
-     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they lie
-     * close together.
+     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they lie close
+     * together.
      */
     private Page leafBelow(Branch branch) throws IOException {
         long id = branch.page.child(branch.next);
@@ -187,7 +187,8 @@ final class TreeCursor {
             int last = to.isEmpty() ? branch.page.count() - 1 : branch.page.childFor(to);
             int pageSize = pages.meta().pageSize();
             int countMax = Math.max(1, Math.min(last + 1 - branch.next, successive / 2));
-            var next = Block.of(branch.page, branch.next, pages.meta().end(), countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
+            var next = Block.of(
+                    branch.page, branch.next, pages.meta().end(), countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
             if (next.count() == 1) {
                 // may be in the cache
                 return read(id);

@@ -124,7 +124,11 @@ final class TreeReader {
      * buckets, are always read: they change so often that their pages come back to the same places.
      */
     private boolean skipLeaves(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws Damage {
-        if (hint == null || !Bucket.KEY.equals(bucket) || depth + 1 != keysDepth || to.isEmpty() || !hint.knows(branch)) {
+        if (hint == null
+                || !Bucket.KEY.equals(bucket)
+                || depth + 1 != keysDepth
+                || to.isEmpty()
+                || !hint.knows(branch)) {
             return false;
         }
         for (int i = 0; i < branch.count(); i++) {

@@ -165,7 +165,8 @@ final class SnapshotRequest {
         }
         local.traffic().sent(content.message().to(), piece.readableBytes());
         complete = missing == 0;
-        expectTaken(connected.writeAndFlush(complete ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece)));
+        expectTaken(
+                connected.writeAndFlush(complete ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece)));
         next();
     }
 
@@ -187,9 +188,8 @@ final class SnapshotRequest {
     private void expect(Duration timeout, String otherwise) {
         cancelTimer();
         if (!over) {
-            timer = Defects.watched(local.loop()
-                    .executor()
-                    .schedule(() -> broken(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS));
+            timer = Defects.watched(
+                    local.loop().executor().schedule(() -> broken(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

@@ -14,7 +14,10 @@ import org.kvorum.transport.net.ResumeMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers for a member that waits for its repair. It learns who calls, and takes only snapshots and questions about the repair. */
+/**
+ * Answers for a member that waits for its repair. It learns who calls, and takes only snapshots and questions about the
+ * repair.
+ */
 final class IdleEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(IdleEndpoints.class);
     private static final int URLS_MAX = 8;

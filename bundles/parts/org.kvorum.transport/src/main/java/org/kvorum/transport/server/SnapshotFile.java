@@ -46,7 +46,13 @@ public final class SnapshotFile {
     private long length;
     private long synced;
 
-    SnapshotFile(Disk disk, Path directory, long index, OptionalLong sizeBytes, RandomGenerator random, FailPoints failPoints) {
+    SnapshotFile(
+            Disk disk,
+            Path directory,
+            long index,
+            OptionalLong sizeBytes,
+            RandomGenerator random,
+            FailPoints failPoints) {
         this.sizeBytes = sizeBytes;
         this.failPoints = failPoints;
         this.disk = disk;
@@ -95,8 +101,8 @@ public final class SnapshotFile {
         long needed = sizeBytes.orElse(length) - length;
         long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);
         if (free - RESERVE_BYTES < needed) {
-            throw new IOException("no space left for the database in " + directory + ": " + free
-                    + " bytes are free, " + needed + " more will arrive, and " + RESERVE_BYTES + " must stay free");
+            throw new IOException("no space left for the database in " + directory + ": " + free + " bytes are free, "
+                    + needed + " more will arrive, and " + RESERVE_BYTES + " must stay free");
         }
     }
 

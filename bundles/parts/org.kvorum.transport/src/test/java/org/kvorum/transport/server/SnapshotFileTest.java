@@ -55,7 +55,13 @@ class SnapshotFileTest {
     }
 
     private @Nullable String receive(FailPoints failPoints) {
-        var file = new SnapshotFile(new SystemEnvironment().disk(), directory, 7, OptionalLong.empty(), new SplittableRandom(1), failPoints);
+        var file = new SnapshotFile(
+                new SystemEnvironment().disk(),
+                directory,
+                7,
+                OptionalLong.empty(),
+                new SplittableRandom(1),
+                failPoints);
         file.write(ByteBuffer.allocate(10));
         return file.commit(whole -> {});
     }
