@@ -130,8 +130,7 @@ class SnapshotTransferTest {
     private void awaitFile(String name, String pattern) {
         await(() -> {
             try (var files = Files.walk(directory.resolve(name))) {
-                return files.map(file -> String.valueOf(file.getFileName()))
-                        .anyMatch(file -> file.matches(pattern));
+                return files.map(file -> String.valueOf(file.getFileName())).anyMatch(file -> file.matches(pattern));
             } catch (IOException | UncheckedIOException moved) {
                 // The member moves its new store while this method lists the files.
                 return false;

@@ -43,7 +43,14 @@ public final class EngineStores {
     private final boolean fsync;
     private final Hints hints;
 
-    EngineStores(Disk disk, StorageEngine engine, Path parent, long cacheBytesMax, long nativeBytesMax, boolean fsync, Hints hints) {
+    EngineStores(
+            Disk disk,
+            StorageEngine engine,
+            Path parent,
+            long cacheBytesMax,
+            long nativeBytesMax,
+            boolean fsync,
+            Hints hints) {
         this.hints = hints;
         this.disk = disk;
         this.engine = engine.on(disk);

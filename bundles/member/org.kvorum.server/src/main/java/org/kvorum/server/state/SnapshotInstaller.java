@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Replaces the state of the state machine with a received database.
  *
- * <p>The log already contains the snapshot record. The new store is adopted or filled while the old one is still
- * open, and then replaces it in one step. After a crash before that, the next start repeats this with the same file.
+ * <p>The log already contains the snapshot record. The new store is adopted or filled while the old one is still open,
+ * and then replaces it in one step. After a crash before that, the next start repeats this with the same file.
  */
 public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
@@ -106,9 +106,7 @@ public final class SnapshotInstaller {
         return loaded.store();
     }
 
-    /**
-     * Closes a new store that is not in use yet. Call after the apply loop has stopped. The next start finds it.
-     */
+    /** Closes a new store that is not in use yet. Call after the apply loop has stopped. The next start finds it. */
     public void close() {
         Backend.Successor lost;
         synchronized (this) {

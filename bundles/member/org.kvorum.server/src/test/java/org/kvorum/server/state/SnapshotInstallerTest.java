@@ -212,7 +212,11 @@ class SnapshotInstallerTest {
             state.write(1, 10);
         }
         receive(20, 0);
-        files(new XodusEngine()).received().load(new ConsistentIndex(20, 1)).store().close();
+        files(new XodusEngine())
+                .received()
+                .load(new ConsistentIndex(20, 1))
+                .store()
+                .close();
         assertThat(directory.resolve("xodus")).exists();
         try (var state = new State("xodus")) {
             assertThat(state.backend.consistentIndex()).isEqualTo(20);
@@ -226,9 +230,13 @@ class SnapshotInstallerTest {
         var engine = new BboltEngine();
         // The member was killed before it could move the filled store to its place. Then an etcd has worked on the
         // received database.
-        var stores = new EngineStores(environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
+        var stores = new EngineStores(
+                environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
         write(stores.create(20), 20);
-        write(engine.on(environment.disk()).open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)), 30);
+        write(
+                engine.on(environment.disk())
+                        .open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)),
+                30);
         var newest = stores.openNewest();
         try (var store = newest.store()) {
             assertThat(ConsistentIndex.of(store).index()).isEqualTo(30);
