@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Decides how long a compaction pauses between two slices. Beside many writes it takes a small share of the time, but
- * it stays faster than the writes. On an idle member, it only pauses for the configured interval.
+ * it checks at least one record for each write. On an idle member, it only pauses for the configured interval.
  */
 final class CompactionPace {
     /**
@@ -16,9 +16,6 @@ final class CompactionPace {
 
     /** Fewer writes leave most of the machine idle, and the pause gets shorter with them. */
     private static final double MANY_WRITES_PER_SECOND = 1000;
-
-    /** The least number of records that are checked for each write, because not all of them are deleted. */
-    private static final int RECORDS_PER_WRITE = 2;
 
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -42,7 +39,7 @@ final class CompactionPace {
         double nanosPerWrite = (double) slice.periodNanos / slice.writes;
         double load = Math.min(1, NANOS_PER_SECOND / nanosPerWrite / MANY_WRITES_PER_SECOND);
         double wanted = slice.workNanos * load * PAUSE_FACTOR;
-        double keepingUp = nanosPerWrite * slice.records / RECORDS_PER_WRITE - slice.workNanos;
+        double keepingUp = nanosPerWrite * slice.records - slice.workNanos;
         var pause = Duration.ofNanos(Math.round(Math.min(wanted, keepingUp)));
         return pause.compareTo(interval) < 0 ? interval : pause;
     }

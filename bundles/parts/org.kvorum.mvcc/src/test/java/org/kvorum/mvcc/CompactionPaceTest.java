@@ -17,7 +17,7 @@ final class CompactionPaceTest {
             more writes get a part of the pause            | 5 |   500 |  10 |  50
             many writes get all of it                      | 5 |  2000 |  10 | 100
             a short slice has a short pause                | 1 |  2000 |  10 |  20
-            twice as many records are checked as written   | 5 | 10000 |  10 |  45
+            as many records are checked as written         | 5 | 20000 |  10 |  45
             the interval holds although writes are faster  | 5 | 90000 |  10 |  10
             the interval holds if it is longer than needed | 5 |  2000 | 300 | 300
             """)
