@@ -19,11 +19,11 @@ import org.kvorum.bytes.WireWriter;
  * {@link Backend#stamp} that proves it.
  *
  * <p>A store with the stamp had exactly these changes when the copy was made. Since then, it has only appended later
- * revisions and deleted compacted ones. So the copy and the later records give the whole index, if none of these records
- * is compacted.
+ * revisions and deleted compacted ones. So the copy and the later records give the whole index, if none of these
+ * records is compacted.
  *
- * <p>A block of the file has whole keys, in their order, as fields of protobuf's wire format: the key, its changes, each
- * of which ends with its revision, and the lease.
+ * <p>A block of the file has whole keys, in their order, as fields of protobuf's wire format: the key, its changes,
+ * each of which ends with its revision, and the lease.
  *
  * @param slot 0 or 1; a new copy takes the other one, so that a crash leaves the file that the stamp names
  * @param checksum that of the whole file
@@ -104,7 +104,11 @@ record IndexHint(int slot, long revision, int checksum) {
                     key = Arrays.copyOf(key, (int) fields[SHARED] + rest.length());
                     rest.copyTo(key, (int) fields[SHARED]);
                 }
-                case VARINT + SHARED, VARINT + SUB_AND_MARK, VARINT + AGE, VARINT + EARLIER_VERSIONS, VARINT + VALUE_BYTES -> fields[in.field()] = in.varint();
+                case VARINT + SHARED,
+                        VARINT + SUB_AND_MARK,
+                        VARINT + AGE,
+                        VARINT + EARLIER_VERSIONS,
+                        VARINT + VALUE_BYTES -> fields[in.field()] = in.varint();
                 case VARINT + REVISION -> {
                     var change = change(key, in.varint(), fields);
                     entry = entry == null ? change : entry.with(change);

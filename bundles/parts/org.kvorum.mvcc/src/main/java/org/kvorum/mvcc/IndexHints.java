@@ -61,7 +61,9 @@ final class IndexHints {
         this.hintedBytes = writtenBytes - restored.readBytes();
     }
 
-    /** Asks for a new hint: the last one is useless after a compaction of a later revision, be it this one or the next. */
+    /**
+     * Asks for a new hint: the last one is useless after a compaction of a later revision, be it this one or the next.
+     */
     void compacted() {
         compacted = true;
     }

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds the index in one pass over the records, in the order of their revisions: over all of them, or over those after
- * an {@link IndexHint}.
+ * Rebuilds the index in one pass over the records, in the order of their revisions: over all of them, or over those
+ * after an {@link IndexHint}.
  */
 final class Restorer {
     private static final Logger LOG = LoggerFactory.getLogger(Restorer.class);
@@ -75,7 +75,14 @@ final class Restorer {
      * @param hint the hint that was used, if any
      * @param readBytes the size of the records that were read
      */
-    record Restored(KeyTree tree, long revision, long scheduled, long finished, Map<Bytes, Long> attached, @Nullable IndexHint hint, long readBytes)
+    record Restored(
+            KeyTree tree,
+            long revision,
+            long scheduled,
+            long finished,
+            Map<Bytes, Long> attached,
+            @Nullable IndexHint hint,
+            long readBytes)
             implements KvStore.Successor {
         long compactRevision() {
             return Math.max(scheduled, finished);
@@ -101,7 +108,9 @@ final class Restorer {
         return new Restorer(view, bytesMax).readAfter(null);
     }
 
-    /** Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is proved. */
+    /**
+     * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is proved.
+     */
     static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp) {
         var hint = IndexHint.ofStamp(stamp);
         var restored = hint == null ? null : new Restorer(view, bytesMax).withHint(hints, hint);

@@ -63,7 +63,10 @@ final class IndexHintTest {
         } else if (dice < 15) {
             bench.delete(key, dice == 2 ? "key/3" : "");
         } else if (dice < 20) {
-            bench.txn(List.of(), List.of(Bench.op(Bench.putOf("other", "v")), Bench.op(Bench.putOf(key, "w"))), List.of());
+            bench.txn(
+                    List.of(),
+                    List.of(Bench.op(Bench.putOf("other", "v")), Bench.op(Bench.putOf(key, "w"))),
+                    List.of());
         } else {
             bench.put(Bench.putOf(key, "v".repeat(random.nextInt(300)), random.nextInt(3)));
         }
@@ -167,8 +170,12 @@ final class IndexHintTest {
         root.walk(null, null, false, entry -> {
             var kept = entry.compacted(restored.compactRevision());
             if (kept != null) {
-                lines.add(kept.keyBytes().hashCode() + " " + kept.last().valueBytes() + " " + restored.attached().get(kept.keyBytes()));
-                kept.forEachChange(Long.MAX_VALUE, change -> lines.add(change.mod() + " " + change.subAndMark() + " " + change.create() + " " + change.version()));
+                lines.add(kept.keyBytes().hashCode() + " " + kept.last().valueBytes() + " "
+                        + restored.attached().get(kept.keyBytes()));
+                kept.forEachChange(
+                        Long.MAX_VALUE,
+                        change -> lines.add(change.mod() + " " + change.subAndMark() + " " + change.create() + " "
+                                + change.version()));
             }
             return true;
         });

@@ -73,8 +73,8 @@ final class Accounts {
 
     /**
      * Reads the counters, or counts all records. A store that no other program writes is counted unless it is
-     * {@linkplain Store#isComplete complete}, and must agree with its counters: checksums alone do not show that records
-     * or whole buckets are missing.
+     * {@linkplain Store#isComplete complete}, and must agree with its counters: checksums alone do not show that
+     * records or whole buckets are missing.
      *
      * @param view the present state of the store
      * @throws DamagedStoreException if the records contradict the counters

@@ -120,7 +120,8 @@ public final class WatchService extends MemberService {
         @Override
         public void send(WatchMessage message) {
             batch.add(message);
-            batchBytes += Headers.BYTES_MAX + FIELDS_BYTES + message.encodedEvents().length();
+            batchBytes +=
+                    Headers.BYTES_MAX + FIELDS_BYTES + message.encodedEvents().length();
             batchEvents += message.events().size();
             batchAnswers |= message.created() || message.canceled();
             if (batchBytes >= BATCH_BYTES) {

@@ -102,8 +102,8 @@ final class BboltStore implements Store {
     }
 
     /**
-     * Opens the database without changing it. Walks all its trees: the free pages are those that no tree uses. A
-     * list of free pages has no checksum, so it is neither read nor written.
+     * Opens the database without changing it. Walks all its trees: the free pages are those that no tree uses. A list
+     * of free pages has no checksum, so it is neither read nor written.
      */
     static BboltStore open(DiskFile file, Path path, AutoCloseable lock, StoreOptions options) throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
@@ -161,7 +161,9 @@ final class BboltStore implements Store {
 
     private void saveHintIfDue() {
         long unhinted = space.unhintedPages();
-        if (sealing && end / UNHINTED_DIVISOR <= unhinted && hints.isDue(unhinted * state.meta().pageSize())) {
+        if (sealing
+                && end / UNHINTED_DIVISOR <= unhinted
+                && hints.isDue(unhinted * state.meta().pageSize())) {
             PageHint.write(hints, space);
             space.hinted();
         }

@@ -71,7 +71,8 @@ final class PageHintTest {
         var value = Bytes.EMPTY;
         int refused = 0;
         for (int round = 0; round < 6; round++) {
-            try (var store = open(Hints.in(disk, FOLDER, round == 3 ? 1 : Long.MAX_VALUE).unread())) {
+            try (var store =
+                    open(Hints.in(disk, FOLDER, round == 3 ? 1 : Long.MAX_VALUE).unread())) {
                 for (int write = 0; write < 2; write++) {
                     value = value(3000);
                     store.write(new WriteBatch().put(Bucket.KEY, key, value));
@@ -94,7 +95,8 @@ final class PageHintTest {
         disk.setContent(FILE, content);
 
         try (var store = open(hints)) {
-            assertThatThrownBy(() -> store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE)).isInstanceOf(DamagedStoreException.class);
+            assertThatThrownBy(() -> store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE))
+                    .isInstanceOf(DamagedStoreException.class);
         }
         assertThatThrownBy(() -> open(hints.unread())).isInstanceOf(DamagedStoreException.class);
     }
@@ -107,7 +109,8 @@ final class PageHintTest {
 
         try (var store = open(hints)) {
             assertThat(store.isComplete()).isTrue();
-            assertThat(store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE).next()).isEqualTo(Bytes.EMPTY);
+            assertThat(store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE).next())
+                    .isEqualTo(Bytes.EMPTY);
         }
     }
 
@@ -115,7 +118,8 @@ final class PageHintTest {
     void fileWithoutSealIsReadInFullAndSealedOnlyByABatch() throws IOException {
         var content = Objects.requireNonNull(disk.contentOf(FILE));
         for (int page = 0; page < 2; page++) {
-            Arrays.fill(content, page * Layout.PAGE_BYTES + Meta.SEAL_AT, page * Layout.PAGE_BYTES + Meta.BYTES, (byte) 0);
+            Arrays.fill(
+                    content, page * Layout.PAGE_BYTES + Meta.SEAL_AT, page * Layout.PAGE_BYTES + Meta.BYTES, (byte) 0);
         }
         disk.setContent(FILE, content);
         try (var file = disk.openForReading(FILE)) {
