@@ -46,7 +46,8 @@ final class RocksDbPluginTest {
         try (var member = KvorumProcess.start(directory, variables, plugins, "--shell-listen=" + shellAddress)) {
             try (var shell = shell(member)) {
                 shell.await("storage list", engines -> engines.contains("rocksdb"));
-                assertThat(shell.run("put a 1 ; storage switch rocksdb ; put b 2")).containsPattern("engine +rocksdb");
+                assertThat(shell.run("put a 1 ; storage switch rocksdb ; put b 2"))
+                        .containsPattern("engine +rocksdb");
             }
             member.kill();
             assertThat(temporary).isDirectoryNotContaining("glob:**rocksdb*");
@@ -60,7 +61,8 @@ final class RocksDbPluginTest {
             try (var shell = shell(member)) {
                 // Each new class loader loads the native library again.
                 for (var value : List.of("3", "4")) {
-                    assertThat(shell.run("update " + BUNDLE + " ; refresh " + BUNDLE)).contains("refreshed");
+                    assertThat(shell.run("update " + BUNDLE + " ; refresh " + BUNDLE))
+                            .contains("refreshed");
                     shell.await("put c " + value, "OK\n"::equals);
                 }
                 assertThat(shell.run("storage switch bbolt")).containsPattern("engine +bbolt");
@@ -79,9 +81,11 @@ final class RocksDbPluginTest {
             member.terminate();
             var hash = List.of("hashkv", member.dataDirectory().toString(), plugins);
 
-            assertThat(Utl.run(Map.of("KVORUM_JAVA_OPTS", "-Dos.arch=s390x"), hash).failure())
+            assertThat(Utl.run(Map.of("KVORUM_JAVA_OPTS", "-Dos.arch=s390x"), hash)
+                            .failure())
                     .contains("has no native library for", "s390x");
-            assertThat(Utl.run(Map.of("KVORUM_JAVA_OPTS", "-Djava.io.tmpdir=/dev/null"), hash).failure())
+            assertThat(Utl.run(Map.of("KVORUM_JAVA_OPTS", "-Djava.io.tmpdir=/dev/null"), hash)
+                            .failure())
                     .contains("cannot load the native library", "noexec", "-Djava.io.tmpdir=FOLDER");
         }
     }

@@ -53,7 +53,12 @@ public final class StateFiles {
 
     /** Returns the files of a member with these settings. */
     public static StateFiles of(
-            Disk disk, SnapshotFormat databases, StorageEngine engine, ServerSettings options, MemoryBudget memory, Hints hints) {
+            Disk disk,
+            SnapshotFormat databases,
+            StorageEngine engine,
+            ServerSettings options,
+            MemoryBudget memory,
+            Hints hints) {
         long cache = memory.part(Share.ENGINE_CACHE);
         long nativeBytes = memory.nativePart();
         return new StateFiles(
@@ -62,7 +67,8 @@ public final class StateFiles {
                 options.ownDirectory(),
                 databases,
                 engine,
-                each -> new EngineStores(disk, each, options.ownDirectory(), cache, nativeBytes, options.fsync(), hints));
+                each -> new EngineStores(
+                        disk, each, options.ownDirectory(), cache, nativeBytes, options.fsync(), hints));
     }
 
     /** Returns the stores of the engine in use. */
