@@ -91,7 +91,7 @@ public final class BlockFile {
             if (header == null || block == null) {
                 return null;
             }
-            var body = Bytes.wrap(block.array());
+            var body = Bytes.copyOf(block);
             position += HEADER_BYTES + (long) length;
             checksum = nextChecksum(checksum, body);
             return checksum == header.getInt() ? body : null;
