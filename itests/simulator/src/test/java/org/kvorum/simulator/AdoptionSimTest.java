@@ -45,7 +45,10 @@ final class AdoptionSimTest {
                     .of(seed);
             cluster = new ScriptedCluster(scenario, Sabotage.NONE);
             var leader = cluster.machineOf(cluster.leader());
-            late = cluster.machines().stream().filter(each -> each != leader).findFirst().orElseThrow();
+            late = cluster.machines().stream()
+                    .filter(each -> each != leader)
+                    .findFirst()
+                    .orElseThrow();
             cluster.kill(late);
             // The leader keeps entries for a member that was active a moment ago.
             cluster.runFor(Duration.ofSeconds(5));
@@ -58,7 +61,8 @@ final class AdoptionSimTest {
             var disk = late.environment().disk();
             assertThat(late.start()).isEmpty();
             disk.setHook((step, path) -> {
-                boolean counts = 0 <= steps || String.valueOf(path.getFileName()).startsWith("tmp");
+                boolean counts =
+                        0 <= steps || String.valueOf(path.getFileName()).startsWith("tmp");
                 if (!ended && counts && step.isChanging() && ++steps == changes) {
                     ended = true;
                 }
@@ -107,13 +111,18 @@ final class AdoptionSimTest {
         }
 
         private boolean hasCaughtUp() {
-            return cluster.members().stream().map(member -> member.keys().store().revision()).distinct().count() == 1
+            return cluster.members().stream()
+                                    .map(member -> member.keys().store().revision())
+                                    .distinct()
+                                    .count()
+                            == 1
                     && late.member().isPresent();
         }
 
         private void put(int count) {
             for (int i = 0; i < count; i++) {
-                assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "key" + i, 5000))).isTrue();
+                assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "key" + i, 5000)))
+                        .isTrue();
             }
         }
 

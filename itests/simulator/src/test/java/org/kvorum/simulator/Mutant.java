@@ -376,7 +376,9 @@ enum Mutant implements Sabotage {
                 var stamp = backend.foundStamp();
                 return !method.equals("foundStamp") || stamp.isEmpty()
                         ? call.with(arguments)
-                        : stamp.slice(0, 8).concat(Bytes.bigEndian(stamp.longAt(8) + 2)).concat(stamp.slice(16, 24));
+                        : stamp.slice(0, 8)
+                                .concat(Bytes.bigEndian(stamp.longAt(8) + 2))
+                                .concat(stamp.slice(16, 24));
             });
         }
     },

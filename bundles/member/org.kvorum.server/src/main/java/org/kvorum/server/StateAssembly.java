@@ -55,7 +55,11 @@ final class StateAssembly {
                 new LessorOptions(options.minLeaseTtlSeconds(), options.enabled(FeatureGate.LEASE_CHECKPOINT));
         var lessor = parts.lessors().open(backend, leaseOptions, leaseClock, environment.random());
         var store = parts.stores()
-                .open(backend, lessor, options.store(memory, data.hints()), runtime.loops().background());
+                .open(
+                        backend,
+                        lessor,
+                        options.store(memory, data.hints()),
+                        runtime.loops().background());
         var alarms = new Alarms(backend, metrics);
         var auth = openAuth(parts, backend, options);
         machine = new StateMachine(backend, store, lessor, data.membership(), alarms, auth);

@@ -58,7 +58,13 @@ final class OfflineMachine implements AutoCloseable {
         var defaults = new ServerSettings(MemberSettings.DEFAULTS);
         var usual = defaults.store(environment.memory(), Hints.NONE);
         var options = new KvOptions(
-                COMPACTION_BATCH, Duration.ZERO, heapBytesMax, 0, usual.historyBytesMax(), usual.txnAnswerBytesMax(), Hints.NONE);
+                COMPACTION_BATCH,
+                Duration.ZERO,
+                heapBytesMax,
+                0,
+                usual.historyBytesMax(),
+                usual.txnAnswerBytesMax(),
+                Hints.NONE);
         var lessor =
                 parts.lessors().measuredBy(metrics, environment).open(backend, LEASES, NO_CLOCK, environment.random());
         state = new StateMachine(

@@ -137,7 +137,8 @@ public final class ServerSettings {
                 HeapUse.indexBytesMax(memory),
                 memory.part(Share.RECORD_CACHE),
                 memory.part(Share.WATCH_HISTORY),
-                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)), hints);
+                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)),
+                hints);
     }
 
     public Hints hints(Disk disk) {
