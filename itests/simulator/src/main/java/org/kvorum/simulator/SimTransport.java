@@ -321,7 +321,7 @@ final class SimTransport implements Transport {
             file.sync();
         }
         if (handler != null) {
-            handler.checkDatabase(making);
+            handler.checkDatabase(making, index);
         }
         disk.rename(making, directory.resolve(String.format(Locale.ROOT, "%016x.snap.db", index)));
         disk.syncDirectory(directory);

@@ -25,8 +25,8 @@ final class GuardedHandler implements PeerHandler {
     }
 
     @Override
-    public void checkDatabase(Path file) throws IOException {
-        member.checkDatabase(file);
+    public void checkDatabase(Path file, long index) throws IOException {
+        member.checkDatabase(file, index);
     }
 
     @Override

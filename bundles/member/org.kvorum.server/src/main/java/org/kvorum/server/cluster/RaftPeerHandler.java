@@ -36,7 +36,7 @@ public record RaftPeerHandler(
     /** See {@link PeerHandler#checkDatabase}. */
     @FunctionalInterface
     public interface DatabaseCheck {
-        void check(Path file) throws IOException;
+        void check(Path file, long index) throws IOException;
     }
 
     @Override
@@ -80,8 +80,8 @@ public record RaftPeerHandler(
     }
 
     @Override
-    public void checkDatabase(Path file) throws IOException {
-        received.check(file);
+    public void checkDatabase(Path file, long index) throws IOException {
+        received.check(file, index);
     }
 
     @Override

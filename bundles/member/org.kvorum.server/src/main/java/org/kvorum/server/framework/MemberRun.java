@@ -32,7 +32,9 @@ import org.kvorum.server.RunningMember;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.state.EngineRecord;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
@@ -225,7 +227,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     @Override
     public void removedService(ServiceReference<StorageEngine> reference, StorageEngine engine) {
         if (engine.name().equals(engineInUse())) {
-            if (stop() && !closing) {
+            if (stop() && !isEnding()) {
                 LOG.atWarn()
                         .addKeyValue("storage-engine", engine.name())
                         .log(
@@ -241,8 +243,14 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         engines().forEach(this::offer);
     }
 
+    /** A framework that stops may stop the bundle of a part before this one. */
+    private boolean isEnding() {
+        var framework = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION);
+        return closing || (framework != null && framework.getState() == Bundle.STOPPING);
+    }
+
     private void backupRemoved() {
-        if (stop() && !closing) {
+        if (stop() && !isEnding()) {
             LOG.warn(
                     "the bundle of the backup has stopped, and so has the member; it starts again when the bundle is back");
         }

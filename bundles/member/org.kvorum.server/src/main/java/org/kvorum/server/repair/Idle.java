@@ -265,7 +265,7 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
      */
     private Path install(Snapshot snapshot) throws IOException {
         var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
-        parts.databases().check(parts.environment().disk(), file);
+        ReceivedDatabases.check(parts.databases(), parts.environment().disk(), file, snapshot.index());
         var log = openLog();
         try (var wal = log.wal()) {
             var state = log.hardState();

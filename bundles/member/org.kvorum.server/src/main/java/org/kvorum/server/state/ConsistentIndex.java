@@ -36,7 +36,7 @@ public record ConsistentIndex(long index, long term) {
         batch.put(Bucket.META, INDEX, Bytes.bigEndian(index)).put(Bucket.META, TERM, Bytes.bigEndian(term));
     }
 
-    private static long number(@Nullable Bytes value) {
+    static long number(@Nullable Bytes value) {
         return value == null ? 0 : value.longAt(0);
     }
 }

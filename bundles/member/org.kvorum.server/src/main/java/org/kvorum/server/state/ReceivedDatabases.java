@@ -33,9 +33,24 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     /** Other buckets, such as the counters of a backend, describe the sender's file. */
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
 
-    /** Checks a file that has just arrived. After the log has its snapshot record, it cannot be refused any more. */
-    public void check(Path file) throws IOException {
-        format.check(disk, file);
+    /**
+     * Checks a file that has just arrived. After the log has its snapshot record, it cannot be refused any more. While
+     * an etcd applies its log again after a start, it may send a database that is ahead of the snapshot.
+     *
+     * @param index the log index of the snapshot
+     */
+    public static void check(SnapshotFormat format, Disk disk, Path file, long index) throws IOException {
+        var meta = format.check(disk, file).meta();
+        requireIndex(
+                ConsistentIndex.number(meta.get(ConsistentIndex.INDEX)),
+                meta.containsKey(STORAGE_VERSION),
+                index,
+                file);
+    }
+
+    /** See {@link #check(SnapshotFormat, Disk, Path, long)}. */
+    public void check(Path file, long index) throws IOException {
+        check(format, disk, file, index);
     }
 
     boolean exists(long index) throws IOException {
@@ -79,7 +94,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         try (var view = store.view();
                 var foreign = view.cursor(Bucket.LOCAL, Bytes.EMPTY, Bytes.EMPTY)) {
             var found = ConsistentIndex.of(view);
-            requireIndex(found.index(), view.get(Bucket.META, STORAGE_VERSION) != null, at, path);
+            requireIndex(found.index(), view.get(Bucket.META, STORAGE_VERSION) != null, at.index(), path);
             if (!found.equals(at)) {
                 at.writeTo(changes);
             }
@@ -97,11 +112,10 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
      *
      * @param exact whether the sender stores the index of every entry, as etcd does from 3.6 on
      */
-    private static void requireIndex(long found, boolean exact, ConsistentIndex at, Path path)
-            throws SnapshotException {
-        if (at.index() < found || (exact && at.index() != found)) {
+    private static void requireIndex(long found, boolean exact, long index, Path path) throws SnapshotException {
+        if (index < found || (exact && index != found)) {
             throw new SnapshotException(
-                    "the database in " + path + " holds the state at log index " + found + ", not at " + at.index());
+                    "the database in " + path + " holds the state at log index " + found + ", not at " + index);
         }
     }
 
@@ -184,7 +198,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         }
 
         void finish(ConsistentIndex at, Path path) throws SnapshotException {
-            requireIndex(found, exact, at, path);
+            requireIndex(found, exact, at.index(), path);
             var last = new WriteBatch();
             at.writeTo(last);
             store.write(last);

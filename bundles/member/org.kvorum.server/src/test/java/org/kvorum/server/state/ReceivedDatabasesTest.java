@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.DamagedStoreException;
 import org.kvorum.api.storage.Hints;
@@ -77,6 +78,9 @@ class ReceivedDatabasesTest {
     void aFileWithAnotherIndexIsRefusedAndClosed(long index) throws Exception {
         var exact = new WriteBatch().put(Bucket.META, Bytes.utf8("storageVersion"), Bytes.utf8("3.6.0"));
         var file = receive(new ConsistentIndex(index, 3), exact);
+        // when it arrives, so that the log gets no snapshot record that no start could follow
+        assertThatThrownBy(() -> received().check(file, AT.index())).isInstanceOf(SnapshotException.class);
+        received().check(file, index);
         assertThatThrownBy(() -> received().load(AT)).hasMessageContaining("at log index " + index + ", not at 20");
         disk.lock(file).close();
     }

@@ -4,7 +4,10 @@ package org.kvorum.storage.bbolt;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotFormat;
@@ -13,6 +16,7 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.bytes.Bytes;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
@@ -33,8 +37,20 @@ public final class BboltFormat implements SnapshotFormat {
             var pages = PageFile.open(source, file);
             var reader = new TreeReader(pages, null);
             reader.read();
-            return new Outline(pages.meta().end() * pages.meta().pageSize(), reader.buckets());
+            return new Outline(pages.meta().end() * pages.meta().pageSize(), reader.buckets(), meta(pages));
         }
+    }
+
+    private static Map<Bytes, Bytes> meta(PageFile pages) {
+        var records = new HashMap<Bytes, Bytes>();
+        var views = new OpenViews(pages);
+        try (var view = new BboltView(Objects.requireNonNull(views.acquire()), views);
+                var cursor = view.cursor(Bucket.META, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                records.put(cursor.key().compact(), cursor.value().compact());
+            }
+        }
+        return records;
     }
 
     @Override

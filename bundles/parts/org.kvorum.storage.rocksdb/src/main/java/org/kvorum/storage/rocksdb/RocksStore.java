@@ -3,12 +3,14 @@ package org.kvorum.storage.rocksdb;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
@@ -19,6 +21,9 @@ import org.rocksdb.WriteOptions;
 
 /** A store in a RocksDB database. Closing it also closes its views, and later calls fail with an exception. */
 final class RocksStore implements Store {
+    /** More than the write buffers and the files of one step of a compaction. */
+    private static final long COMPACTION_ROOM_BYTES = 512L << 20;
+
     private final Database database;
     private final BatchCount batches;
     private final Gate gate;
@@ -109,7 +114,7 @@ final class RocksStore implements Store {
     @Override
     public boolean reclaim() {
         return gate.pass("compact", () -> {
-            var running = compaction == null ? FullCompaction.start(database) : compaction;
+            var running = compaction == null ? startCompaction() : compaction;
             compaction = running;
             if (!running.awaitBriefly()) {
                 return true;
@@ -120,6 +125,18 @@ final class RocksStore implements Store {
             }
             return false;
         });
+    }
+
+    /** After a compaction has found the disk full, RocksDB would refuse all writes. */
+    private FullCompaction startCompaction() throws IOException {
+        long needed = Math.min(COMPACTION_ROOM_BYTES, 2 * diskBytes());
+        long free = Files.getFileStore(database.directory()).getUsableSpace();
+        if (free < needed) {
+            throw new StorageException("the store " + database.directory() + " was not defragmented: that needs "
+                    + needed + " bytes of free disk space, and there are " + free
+                    + "; this engine frees the space of compacted keys by itself");
+        }
+        return FullCompaction.start(database);
     }
 
     /** A file has records of several buckets, so all files are verified with the bucket {@code key}. */

@@ -218,7 +218,8 @@ final class SnapshotReceiver implements RequestBody {
             if (expected != null) {
                 target.file.requireChecksum(expected.getInt(0));
             }
-            var failure = target.file.commit(local.handler()::checkDatabase);
+            var failure = target.file.commit(file ->
+                    local.handler().checkDatabase(file, snapshot.snapshot().index()));
             local.loop().run(() -> finish(snapshot, failure));
         });
     }

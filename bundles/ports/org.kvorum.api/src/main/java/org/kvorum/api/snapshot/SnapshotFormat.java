@@ -4,10 +4,12 @@ package org.kvorum.api.snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** A file format for buckets of records. Thread-safe and stateless; every call blocks. */
@@ -36,9 +38,11 @@ public interface SnapshotFormat {
      *
      * @param sizeBytes the size of the image in it, without data after that
      * @param buckets all its buckets, also the empty ones, in byte order of their names
+     * @param meta the records of {@link Bucket#META}
      */
-    record Outline(long sizeBytes, List<Bucket> buckets) {
+    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta) {
         public Outline {
+            meta = Map.copyOf(meta);
             buckets = List.copyOf(buckets);
         }
     }

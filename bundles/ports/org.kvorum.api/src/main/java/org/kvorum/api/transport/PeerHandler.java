@@ -23,9 +23,11 @@ public interface PeerHandler {
      * Checks a database that was received for a snapshot, before the member gets it. Unlike the other methods, it is
      * called on a thread for files, and blocks.
      *
-     * @throws IOException if the file is damaged; the transport then deletes it, and the leader sends it again
+     * @param index the log index of the snapshot
+     * @throws IOException if the file is damaged, or has the state at another index; the transport then deletes it, and
+     *     the leader sends another one
      */
-    default void checkDatabase(Path file) throws IOException {}
+    default void checkDatabase(Path file, long index) throws IOException {}
 
     /** Returns whether the id belongs to a member that was removed from the cluster. */
     boolean isRemoved(long id);
