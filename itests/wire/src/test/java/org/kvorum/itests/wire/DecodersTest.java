@@ -145,6 +145,7 @@ class DecodersTest {
             "WatchResponse",
             // These read only what Kvorum has written, or only look for damage.
             "BackendImage",
+            "IndexHint",
             "SnapshotFiles",
             "LogContent",
             "WireReader");

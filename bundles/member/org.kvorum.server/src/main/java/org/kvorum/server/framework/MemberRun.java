@@ -245,8 +245,11 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     /** A framework that stops may stop the bundle of a part before this one. */
     private boolean isEnding() {
+        if (closing) {
+            return true;
+        }
         var framework = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION);
-        return closing || (framework != null && framework.getState() == Bundle.STOPPING);
+        return framework != null && framework.getState() == Bundle.STOPPING;
     }
 
     private void backupRemoved() {
