@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
