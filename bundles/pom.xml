@@ -61,11 +61,11 @@
     <module>tools/org.kvorum.proxy</module>
     <module>edge/org.kvorum.metrics</module>
     <module>edge/org.kvorum.tracing</module>
-    <module>edge/org.kvorum.console</module>
     <module>parts/org.kvorum.env.system</module>
     <module>testing/org.kvorum.env.sim</module>
     <module>parts/org.kvorum.config</module>
     <module>edge/org.kvorum.configadmin</module>
+    <module>tools/org.kvorum.console</module>
     <module>tools/org.kvorum.shell</module>
     <module>tools/org.kvorum.logging</module>
     <module>tools/org.kvorum.launcher</module>
