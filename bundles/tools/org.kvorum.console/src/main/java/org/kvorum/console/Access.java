@@ -21,10 +21,16 @@ final class Access {
     /** The headers that reverse proxies add. A proxy on this machine would make all browsers look local. */
     private static final List<String> PROXY_HEADERS = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
 
+    private static final String OWN_HEADER = "Kvorum-Console";
+
     private Access() {}
 
     /** Returns the reason to refuse a request, or {@code null}. */
     static @Nullable WebResponse refusal(WebRequest request, MemberSettings settings, List<MemberInfo> members) {
+        // A page of another site can send a POST, but it cannot add a header to it.
+        if (!request.method().equals("GET") && request.header(OWN_HEADER).isEmpty()) {
+            return WebResponse.text(403, "The request lacks the header " + OWN_HEADER + ".\n");
+        }
         if (settings.get(Setting.CONSOLE_WEB)) {
             return null;
         }

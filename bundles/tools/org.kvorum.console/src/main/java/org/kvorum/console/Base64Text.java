@@ -13,11 +13,11 @@ final class Base64Text {
     }
 
     /**
-     * Decodes a text.
+     * Decodes a text in either alphabet.
      *
      * @throws IllegalArgumentException if it is malformed
      */
     static Bytes decode(String text) {
-        return Bytes.wrap(Base64.getUrlDecoder().decode(text));
+        return Bytes.wrap(Base64.getUrlDecoder().decode(text.replace('+', '-').replace('/', '_')));
     }
 }

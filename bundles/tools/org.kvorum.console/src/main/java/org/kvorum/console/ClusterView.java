@@ -2,6 +2,7 @@
 package org.kvorum.console;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +17,6 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.web.WebResponse;
 
 /**
  * The state of all members, for pages that wait for changes. While no page waits, this object only notes changes of the
@@ -59,8 +59,8 @@ final class ClusterView implements AutoCloseable {
      *
      * @param seen the tag of the known state; empty for none
      */
-    CompletionStage<WebResponse> next(String seen) {
-        var answer = new CompletableFuture<WebResponse>();
+    CompletionStage<JsonElement> next(String seen) {
+        var answer = new CompletableFuture<JsonElement>();
         loop.execute(() -> {
             waiting.add(seen, answer);
             if (!ticking) {

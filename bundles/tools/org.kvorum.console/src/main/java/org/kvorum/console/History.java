@@ -2,6 +2,7 @@
 package org.kvorum.console;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -16,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.web.WebResponse;
 
 /** The metrics of the last hours, in a ring of about 200 kB, so that no other program is needed to see them. */
-final class History implements AutoCloseable {
+final class History {
     static final Duration INTERVAL = Duration.ofSeconds(10);
     /** Four hours. */
     private static final int SAMPLES_MAX = 1440;
@@ -30,21 +30,12 @@ final class History implements AutoCloseable {
     private final Supplier<List<Usage>> usage;
     private final EventLoop loop;
     private final InstantSource clock;
-    private final WaitingPages<Reader> waiting;
 
     // the following state is used on the loop only
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable Readings last;
     private JsonObject top = new JsonObject();
     private List<Usage> lastUsage = List.of();
-
-    /**
-     * A page that waits.
-     *
-     * @param seen the time of its last sample
-     * @param names whether it may see the names of all users and prefixes
-     */
-    private record Reader(long seen, boolean names) {}
 
     /** The values at one time, in the order of {@link Series#ALL}. */
     private static final class Sample {
@@ -64,7 +55,6 @@ final class History implements AutoCloseable {
         this.usage = usage;
         this.loop = loop;
         this.clock = clock;
-        this.waiting = new WaitingPages<>(loop, this::since);
         loop.schedule(Duration.ofSeconds(1), this::sample);
     }
 
@@ -82,7 +72,6 @@ final class History implements AutoCloseable {
             top = new JsonObject();
             top.add("prefixes", top(false, usageBefore, now.millis() - before.millis()));
             top.add("users", top(true, usageBefore, now.millis() - before.millis()));
-            answerPages();
         }
         loop.schedule(INTERVAL, this::sample);
     }
@@ -105,33 +94,17 @@ final class History implements AutoCloseable {
     }
 
     /**
-     * Returns all samples after a time, as soon as there is one.
+     * Returns all samples after a time.
      *
-     * @param after milliseconds since 1970; empty for all samples, even if there is none
+     * @param after milliseconds since 1970
      * @param names whether the client may see the names of all users and prefixes
-     * @throws IllegalArgumentException if it is not a number
      */
-    CompletionStage<WebResponse> after(String after, boolean names) {
-        var answer = new CompletableFuture<WebResponse>();
-        if (after.isEmpty()) {
-            loop.execute(() -> answer.complete(Access.json(since(new Reader(0, names)))));
-            return answer;
-        }
-        long seen = Long.parseLong(after);
-        loop.execute(() -> {
-            waiting.add(new Reader(seen, names), answer);
-            answerPages();
-        });
-        return answer;
+    CompletionStage<JsonElement> after(long after, boolean names) {
+        return CompletableFuture.supplyAsync(() -> since(after, names), loop);
     }
 
-    private void answerPages() {
-        var newest = samples.peekLast();
-        waiting.answer(reader -> newest != null && newest.time > reader.seen);
-    }
-
-    private JsonObject since(Reader reader) {
-        var newer = samples.stream().filter(sample -> sample.time > reader.seen).toList();
+    private JsonObject since(long after, boolean names) {
+        var newer = samples.stream().filter(sample -> sample.time > after).toList();
         var times = new JsonArray();
         newer.forEach(sample -> times.add(sample.time));
         var values = new JsonObject();
@@ -145,12 +118,7 @@ final class History implements AutoCloseable {
         var all = new JsonObject();
         all.add("times", times);
         all.add("values", values);
-        all.add("top", reader.names ? top : new JsonObject());
+        all.add("top", names ? top : new JsonObject());
         return all;
-    }
-
-    @Override
-    public void close() {
-        waiting.close();
     }
 }

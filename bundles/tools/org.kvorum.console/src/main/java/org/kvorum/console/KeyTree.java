@@ -43,12 +43,12 @@ final class KeyTree {
      *
      * @param prefix the level: all its keys begin with this
      * @param after where the previous page ended; empty for the first page
-     * @throws IllegalArgumentException if that is not in this level
+     * @throws Refusal if that is not in this level
      */
     CompletableFuture<JsonElement> list(Method method, Bytes prefix, Bytes after, Caller caller) {
         // the permission is checked for the prefix only
         if (!after.isEmpty() && !after.startsWith(prefix)) {
-            throw new IllegalArgumentException("the page begins outside of its level");
+            throw new Refusal(Refusal.BAD_REQUEST, "The page begins outside of its level.");
         }
         var whole = KeyRange.prefix(prefix);
         var refusal = member.users().auth().checkRead(caller, whole);

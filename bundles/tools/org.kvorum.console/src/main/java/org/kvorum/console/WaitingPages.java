@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.web.WebResponse;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.RequestException;
 
 /**
  * Pages that wait for new data. All methods but {@link #close} must be called on the event loop.
@@ -24,7 +25,7 @@ final class WaitingPages<S> implements AutoCloseable {
     private final Function<S, ? extends JsonElement> data;
     private final List<Page<S>> pages = new ArrayList<>();
 
-    private record Page<S>(S seen, CompletableFuture<WebResponse> answer) {}
+    private record Page<S>(S seen, CompletableFuture<JsonElement> answer) {}
 
     /**
      * Creates an object without pages.
@@ -40,7 +41,7 @@ final class WaitingPages<S> implements AutoCloseable {
         return pages.isEmpty();
     }
 
-    void add(S seen, CompletableFuture<WebResponse> answer) {
+    void add(S seen, CompletableFuture<JsonElement> answer) {
         var page = new Page<>(seen, answer);
         pages.add(page);
         loop.schedule(PATIENCE, () -> {
@@ -51,7 +52,7 @@ final class WaitingPages<S> implements AutoCloseable {
     }
 
     private void answer(Page<S> page) {
-        page.answer().complete(Access.json(data.apply(page.seen())));
+        page.answer().complete(data.apply(page.seen()));
     }
 
     /** Answers the pages whose data are old. */
@@ -69,7 +70,7 @@ final class WaitingPages<S> implements AutoCloseable {
     @Override
     public void close() {
         loop.execute(() -> {
-            pages.forEach(page -> page.answer().complete(WebResponse.text(503, "the member stops\n")));
+            pages.forEach(page -> page.answer().completeExceptionally(new RequestException(ErrorCode.STOPPED)));
             pages.clear();
         });
     }
