@@ -105,6 +105,15 @@ final class BackendAuthStore implements AuthStore {
         return check(caller, keys, true);
     }
 
+    @Override
+    public List<KeyRange> readable(Caller caller) {
+        var its = caller.kind() == Caller.Kind.USER ? state.rightsOf(caller.username()) : null;
+        if (!state.isEnabled() || caller.kind() == Caller.Kind.PROCESS || (its != null && its.root())) {
+            return List.of(KeyRange.prefix(Bytes.EMPTY));
+        }
+        return its == null ? List.of() : its.readable().ranges();
+    }
+
     private @Nullable ErrorCode check(Caller caller, KeyRange keys, boolean write) {
         if (!state.isEnabled() || caller.kind() == Caller.Kind.PROCESS) {
             return null;

@@ -59,6 +59,13 @@ final class KeySet {
         return new KeySet(merged);
     }
 
+    /** Returns the intervals, sorted. */
+    List<KeyRange> ranges() {
+        return intervals.stream()
+                .map(interval -> new KeyRange(interval.begin, interval.end == null ? ZERO : interval.end))
+                .toList();
+    }
+
     /**
      * Returns whether the set contains all keys of the interval. An empty interval is covered if the set contains its
      * first key; etcd sometimes refuses it then.

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
@@ -19,15 +20,31 @@ public final class FlagSyntax {
     private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
     private static final BigInteger UNSIGNED_MAX = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
+    /** Stands for a secret. */
+    public static final String HIDDEN = "***";
+
+    /** The user of a URL with its password, and the values of parameters whose names suggest a secret. */
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("(://)[^/?,]*(?=@)|([?&][\\w.-]*(?i:key|password|secret|sig|token)[\\w.-]*=)[^&,]*");
+
     private FlagSyntax() {}
 
-    /** Returns a setting as on a command line; a password is hidden. */
+    /** Returns a setting as on a command line; passwords are hidden, also those in URLs. */
     public static String format(MemberSettings settings, Setting<?> setting) {
         if (settings.get(setting) instanceof Duration duration) {
             return GoDuration.format(duration);
         }
         var text = settings.text(setting);
-        return setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty() ? "***" : text;
+        if (setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty()) {
+            return HIDDEN;
+        }
+        return setting.equals(Setting.DISCOVERY_USER)
+                ? text.replaceFirst("(?s):.*", ":" + HIDDEN)
+                : withoutCredentials(text);
+    }
+
+    private static String withoutCredentials(String text) {
+        return text.contains("://") ? CREDENTIALS.matcher(text).replaceAll("$1$2" + HIDDEN) : text;
     }
 
     /** Returns the property of a configuration as on a command line: lists and arrays are joined with commas. */

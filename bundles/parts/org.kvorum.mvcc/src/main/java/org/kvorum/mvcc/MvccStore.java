@@ -4,6 +4,7 @@ package org.kvorum.mvcc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
@@ -391,6 +392,12 @@ final class MvccStore implements KvStore {
     @Override
     public KeyUsage usage(KeyRange range) {
         return RangeReads.usage(published.root(), range);
+    }
+
+    @Override
+    public boolean visitKeys(KeyRange range, Predicate<Bytes> visitor) {
+        var snapshot = published;
+        return RangeReads.walkEntries(snapshot, snapshot.revision(), range, entry -> visitor.test(entry.keyBytes()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.CompactedException;
@@ -210,6 +211,11 @@ final class FakeStore implements KvStore {
 
     @Override
     public List<PrefixSize> largestPrefixes(int countMax) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean visitKeys(KeyRange range, Predicate<Bytes> visitor) {
         throw new UnsupportedOperationException();
     }
 

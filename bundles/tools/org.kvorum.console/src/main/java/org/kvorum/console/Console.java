@@ -36,6 +36,7 @@ final class Console implements WebPages, AutoCloseable {
     private final Assets assets = new Assets();
     private final ClusterView cluster;
     private final History history;
+    private final BackupView backups;
     private final Router router;
 
     Console(Member member, Environment environment, ConsoleServices services) {
@@ -44,21 +45,26 @@ final class Console implements WebPages, AutoCloseable {
         this.loop = environment.newEventLoop("console", failure -> LOG.error("the console failed", failure));
         this.cluster = new ClusterView(member, loop, environment.clock());
         this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
+        this.backups = new BackupView(member, services::settings, loop, environment.ticker());
         this.router = new Router(member, routes());
     }
 
     /** Returns all kinds of requests. Those for root show keys or settings without a check of permissions. */
     private List<Route> routes() {
-        var keys = new KeyTree(member);
-        var locks = new LockList(member);
         return List.of(
                 Route.of("data/session", EVERYBODY, atOnce(query -> session(query.caller()))),
                 Route.of("data/cluster", USERS, query -> cluster.next(query.text("seen"))),
                 Route.ofMember("data/history", USERS, query -> history.after(query.number("after"), isRoot(query))),
                 Route.ofMember("data/slow", ROOT, atOnce(query -> slowRequests())),
                 // the cluster is above, its data below
-                Route.ofKeys("data/keys", USERS, q -> keys.list(q.method(), q.bytes("prefix"), q.bytes("after"), q.caller())),
-                Route.of("data/locks", USERS, query -> locks.list(query.method(), query.caller())),
+                Route.ofKeys("data/keys", USERS, query -> new KeyTree(member).list(query)),
+                Route.ofKeys("data/search", USERS, query -> KeySearch.page(member, query)),
+                Route.ofKeys("data/locks", USERS, query -> new LockList(member).list(query)),
+                Route.ofKeys("data/leases", USERS, query -> new LeaseList(member).list(query)),
+                Route.ofKeys("data/lease", USERS, query -> new LeaseList(member).one(query)),
+                Route.of("data/times", USERS, query -> new WriteTimes(member).list(query)),
+                Route.of("data/backups", ROOT, query -> backups.show()),
+                Route.ofMember("data/platform", ROOT, query -> CompletableFuture.supplyAsync(this::platform, loop)),
                 Route.ofMember("data/settings", ROOT, atOnce(query -> SettingsTable.of(services.settings()))));
     }
 
@@ -100,6 +106,10 @@ final class Console implements WebPages, AutoCloseable {
         });
         session.add("pages", pages);
         return session;
+    }
+
+    private JsonElement platform() {
+        return PlatformView.of(services.framework(), services.plugins(), member.maintenance().storage());
     }
 
     private JsonArray slowRequests() {

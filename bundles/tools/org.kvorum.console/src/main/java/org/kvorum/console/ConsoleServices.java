@@ -2,9 +2,11 @@
 package org.kvorum.console;
 
 import java.util.List;
+import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
+import org.osgi.framework.BundleContext;
 
 /** The console's view of other bundles, which may come and go. */
 interface ConsoleServices {
@@ -16,6 +18,12 @@ interface ConsoleServices {
 
     /** Returns the last slow requests. */
     List<SlowRequest> slowRequests();
+
+    /** Returns the framework. */
+    BundleContext framework();
+
+    /** Returns the plugins of the process. May wait for the framework. */
+    List<InstalledPlugins.Plugin> plugins();
 
     /** Returns the pages of other bundles. */
     List<Page> pages();

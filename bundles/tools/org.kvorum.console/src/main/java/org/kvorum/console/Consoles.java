@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.FilterValue;
 import org.kvorum.api.member.Member;
@@ -19,6 +20,7 @@ import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.api.web.WebPages;
+import org.kvorum.client.net.Page;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -109,6 +111,16 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
         }
 
         @Override
+        public BundleContext framework() {
+            return context;
+        }
+
+        @Override
+        public List<InstalledPlugins.Plugin> plugins() {
+            return use(InstalledPlugins.class, null, InstalledPlugins::list).orElse(List.of());
+        }
+
+        @Override
         public List<Page> pages() {
             return find(WebPages.class, "(" + WebPages.TITLE + "=*)").stream()
                     .map(page -> new Page(
@@ -118,7 +130,7 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
                     .toList();
         }
 
-        private <T> Collection<ServiceReference<T>> find(Class<T> type, String wanted) {
+        private <T> Collection<ServiceReference<T>> find(Class<T> type, @Nullable String wanted) {
             try {
                 return context.getServiceReferences(type, wanted);
             } catch (InvalidSyntaxException e) {
@@ -127,7 +139,11 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
         }
 
         private <T, R> Optional<R> use(Class<T> type, Function<T, R> use) {
-            for (var reference : find(type, filter)) {
+            return use(type, filter, use);
+        }
+
+        private <T, R> Optional<R> use(Class<T> type, @Nullable String wanted, Function<T, R> use) {
+            for (var reference : find(type, wanted)) {
                 var service = context.getService(reference);
                 if (service != null) {
                     try {

@@ -2,114 +2,119 @@
 package org.kvorum.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Caller;
+import java.util.stream.Stream;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
-import org.kvorum.api.member.Request;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.command.Touch;
 
 /**
  * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;
- * the oldest key is the holder, the others wait.
+ * the oldest key is the holder, the others wait. A caller sees a lock if it may read all keys below its name, because
+ * it could otherwise take a waiting client for the holder.
  */
-final class LockList {
-    /** More leases than this are not searched. */
-    private static final int LEASES_MAX = 20_000;
-
+record LockList(Member member) {
     private static final int LOCKS_MAX = 500;
+
+    /** No further lock is listed after this number of keys. */
+    private static final int KEYS_MAX = 10_000;
+
     private static final int VALUE_BYTES_MAX = 256;
 
-    private final Member member;
+    private record Client(long lease, long revision, Optional<String> value) {}
 
-    LockList(Member member) {
-        this.member = member;
+    /** Returns the first locks, by name. */
+    CompletableFuture<JsonObject> list(Query query) {
+        var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
+        return visible.read(member, query, () -> first(find(visible), visible.partly()))
+                .thenCompose(answer -> answer);
     }
 
-    /** The keys are known only after the search, so they pass the admission then. */
-    CompletableFuture<JsonElement> list(Method method, Caller caller) {
-        return member.offload(() -> find(caller)).thenCompose(locks -> {
-            var keys = locks.values().stream()
-                    .flatMap(List::stream)
-                    .map(pair -> Touch.read(KeyRange.single(pair.key())))
-                    .toList();
-            return member.admit(new Request(method, keys, () -> ""), caller, () -> withTimes(locks));
-        });
-    }
-
-    private Map<Bytes, List<KeyValue>> find(Caller caller) {
-        var locks = new TreeMap<Bytes, List<KeyValue>>();
-        for (long lease :
-                member.leases().lessor().leases().stream().limit(LEASES_MAX).toList()) {
+    /** Returns the keys of each lock. Looks at all leases, since any of them may be that of a holder. */
+    private SortedMap<Bytes, List<Bytes>> find(VisibleKeys visible) {
+        var lessor = member.leases().lessor();
+        var locks = new TreeMap<Bytes, List<Bytes>>();
+        for (long lease : lessor.leases()) {
             var end = Bytes.utf8("/" + Long.toHexString(lease));
-            for (var key : member.leases()
-                    .lessor()
-                    .lookup(lease)
-                    .map(found -> found.keys())
-                    .orElse(List.of())) {
+            for (var key : lessor.lookup(lease).map(Lessor.LeaseInfo::keys).orElse(List.of())) {
                 int length = key.length() - end.length();
-                if (length >= 0
+                if (0 <= length
                         && key.slice(length, key.length()).equals(end)
-                        && member.users().auth().checkRead(caller, KeyRange.single(key)) == null
-                        && member.keys().store().range(RangeRequest.of(key, Bytes.EMPTY))
-                                instanceof RangeResult.Rows rows
-                        && !rows.kvs().isEmpty()) {
+                        && visible.covers(KeyRange.prefix(key.slice(0, length + 1)))) {
                     locks.computeIfAbsent(key.slice(0, length), name -> new ArrayList<>())
-                            .add(KeyValue.decode(rows.kvs().get(0)));
+                            .add(key);
                 }
             }
+            // One more than is listed shows that the list is cut.
+            while (LOCKS_MAX + 1 < locks.size()) {
+                locks.remove(locks.lastKey());
+            }
         }
-        locks.values().forEach(keys -> keys.sort(Comparator.comparingLong(KeyValue::createRevision)));
         return locks;
     }
 
-    /** Adds the remaining time of each holder's lease, which only the leader knows. */
-    private CompletableFuture<JsonElement> withTimes(Map<Bytes, List<KeyValue>> locks) {
+    private CompletableFuture<JsonObject> first(SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
+        var times = new LeaseTimes(member);
         var list = new JsonArray();
-        var times = new ArrayList<CompletableFuture<?>>();
-        locks.entrySet().stream().limit(LOCKS_MAX).forEach(lock -> {
-            var shown = new JsonObject();
-            shown.addProperty("name", Base64Text.encode(lock.getKey()));
-            var keys = new JsonArray();
-            lock.getValue().forEach(key -> keys.add(key(key)));
-            shown.add("keys", keys);
-            list.add(shown);
-            long holder = lock.getValue().get(0).lease();
-            times.add(member.leases()
-                    .leaseTimeToLive(holder, false, Caller.process())
-                    .handle((lease, failure) -> {
-                        if (lease != null) {
-                            synchronized (shown) {
-                                shown.addProperty("remaining", lease.remainingSeconds());
-                                shown.addProperty("ttl", lease.grantedTtlSeconds());
-                            }
-                        }
-                        return shown;
-                    }));
-        });
-        return CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> list);
+        var rest = locks.entrySet().iterator();
+        for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
+            var lock = rest.next();
+            var queue = lock.getValue().stream()
+                    .flatMap(this::client)
+                    .sorted(Comparator.comparingLong(Client::revision))
+                    .toList();
+            keys += queue.size();
+            if (!queue.isEmpty()) {
+                var shown = lock(lock.getKey(), queue);
+                list.add(shown);
+                member.leases().lessor().lookup(queue.get(0).lease()).ifPresent(lease -> times.addTo(shown, lease));
+            }
+        }
+        var answer = new JsonObject();
+        answer.add("locks", list);
+        answer.addProperty("partly", partly);
+        answer.addProperty("more", rest.hasNext());
+        return times.then(answer);
     }
 
-    private static JsonObject key(KeyValue pair) {
-        var shown = new JsonObject();
-        shown.addProperty("lease", Long.toHexString(pair.lease()));
-        shown.addProperty("revision", pair.createRevision());
-        if (pair.value().length() <= VALUE_BYTES_MAX) {
-            shown.addProperty("value", Base64Text.encode(pair.value()));
+    /** Returns the client of a key; none if it has left meanwhile. */
+    private Stream<Client> client(Bytes key) {
+        if (!(member.keys().store().range(RangeRequest.of(key, Bytes.EMPTY)) instanceof RangeResult.Rows rows)) {
+            return Stream.empty();
         }
-        return shown;
+        return rows.kvs().stream()
+                .map(KeyValue::decode)
+                .map(pair -> new Client(
+                        pair.lease(),
+                        pair.createRevision(),
+                        Optional.of(pair.value())
+                                .filter(value -> value.length() <= VALUE_BYTES_MAX)
+                                .map(Base64Text::encode)));
+    }
+
+    private static JsonObject lock(Bytes name, List<Client> queue) {
+        var keys = new JsonArray();
+        for (var client : queue) {
+            var key = new JsonObject();
+            key.addProperty("lease", Long.toHexString(client.lease()));
+            key.addProperty("revision", client.revision());
+            client.value().ifPresent(value -> key.addProperty("value", value));
+            keys.add(key);
+        }
+        var lock = new JsonObject();
+        lock.addProperty("name", Base64Text.encode(name));
+        lock.add("keys", keys);
+        return lock;
     }
 }

@@ -3,14 +3,10 @@ package org.kvorum.shell;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.Member;
@@ -23,7 +19,6 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
-import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 
 /**
  * {@code platform}: shows the engines, discovery modes and plugins, which of them a member uses, and why one cannot be
@@ -34,12 +29,12 @@ final class PlatformVerb {
     private static final String FAILED = "failed";
 
     private final BundleContext context;
-    private final ServiceComponentRuntime components;
+    private final PluginStates states;
     private final Rows rows = new Rows("kind", "name", "state", "detail");
 
     private PlatformVerb(BundleContext context, ServiceComponentRuntime components) {
         this.context = context;
-        this.components = components;
+        this.states = new PluginStates(context, components);
     }
 
     static Rows run(
@@ -104,12 +99,12 @@ final class PlatformVerb {
                 // it has just stopped
                 continue;
             }
-            var problems = problems(bundle);
+            var problems = states.problems(bundle);
             if (problems.isEmpty() && !canBeCreated(service)) {
                 problems = "; its component cannot be created: see the log";
             }
             var state = name.equals(chosen) ? IN_USE : "available";
-            rows.add(kind, name, problems.isEmpty() ? state : FAILED, title(bundle) + problems);
+            rows.add(kind, name, problems.isEmpty() ? state : FAILED, PluginStates.title(bundle) + problems);
         }
         if (found.stream().noneMatch(service -> chosen.equals(service.getProperty(property)))) {
             rows.add(
@@ -126,32 +121,8 @@ final class PlatformVerb {
         return created;
     }
 
-    /**
-     * Kvorum's launcher has a service with the jars of the plugin folders, and the problem of each or an empty text.
-     */
     private void plugins() {
-        for (ServiceReference<?> service : services(context, Supplier.class, "(kvorum.plugins=true)")) {
-            var jars = (Map<?, ?>) ((Supplier<?>) context.getService(service)).get();
-            context.ungetService(service);
-            jars.forEach((jar, problem) -> plugin((Path) jar, problem.toString()));
-        }
-    }
-
-    private void plugin(Path jar, String problem) {
-        var name = String.valueOf(jar.getFileName());
-        var bundle = context.getBundle(jar.toUri().toString());
-        if (bundle == null && problem.isEmpty()) {
-            rows.add("plugin", name, "uninstalled", "a new copy of the jar installs it again");
-        } else if (bundle == null || (bundle.getState() != Bundle.ACTIVE && !problem.isEmpty())) {
-            rows.add("plugin", name, FAILED, problem);
-        } else if (bundle.getState() != Bundle.ACTIVE) {
-            rows.add("plugin", name, "stopped", "'start " + bundle.getBundleId() + "' starts it");
-        } else if (!problem.isEmpty()) {
-            rows.add("plugin", name, "outdated", title(bundle) + " runs; the new jar was refused: " + problem);
-        } else {
-            var problems = problems(bundle);
-            rows.add("plugin", name, problems.isEmpty() ? "active" : FAILED, title(bundle) + problems);
-        }
+        states.list().forEach(plugin -> rows.add("plugin", plugin.file(), plugin.state().word(), plugin.detail()));
     }
 
     private void idleBundles() {
@@ -166,36 +137,6 @@ final class PlatformVerb {
                         "'start " + bundle.getBundleId() + "' starts it");
             }
         }
-    }
-
-    /** Returns why components of a bundle do not work, each after a semicolon. */
-    private String problems(Bundle bundle) {
-        var text = new StringBuilder();
-        for (var component : components.getComponentDescriptionDTOs(bundle)) {
-            for (var instance : components.getComponentConfigurationDTOs(component)) {
-                if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
-                    text.append("; " + component.name + " has failed: " + rootCause(instance.failure));
-                } else if (instance.state == ComponentConfigurationDTO.SATISFIED && component.immediate) {
-                    text.append("; the class of " + component.name + " cannot be loaded: see the log");
-                }
-                for (var missing : instance.unsatisfiedReferences) {
-                    Stream.of(component.references)
-                            .filter(reference -> reference.name.equals(missing.name))
-                            .forEach(reference -> text.append(
-                                    "; " + component.name + " waits for the service " + reference.interfaceName));
-                }
-            }
-        }
-        return text.toString();
-    }
-
-    private static String rootCause(String trace) {
-        var causes = trace.split("\nCaused by: ", -1);
-        return causes[causes.length - 1].lines().findFirst().orElse("");
-    }
-
-    private static String title(Bundle bundle) {
-        return bundle.getSymbolicName() + " " + bundle.getVersion();
     }
 
     static <T> Collection<ServiceReference<T>> services(BundleContext context, Class<T> type, @Nullable String filter) {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -79,6 +80,11 @@ public record DiagnosticRequests(
     @Override
     public BackupStatus backup() {
         return continuousBackup == null ? BackupStatus.OFF : continuousBackup.status();
+    }
+
+    @Override
+    public CompletableFuture<List<Timeline>> backupTimelines() {
+        return continuousBackup == null ? CompletableFuture.completedFuture(List.of()) : continuousBackup.timelines();
     }
 
     @Override

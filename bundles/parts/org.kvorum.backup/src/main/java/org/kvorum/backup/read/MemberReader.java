@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Proof;
 import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
@@ -89,6 +91,11 @@ public final class MemberReader implements AutoCloseable {
                         .run();
             }
         });
+    }
+
+    /** Lists all objects; see {@link Backup#timelines}. */
+    public CompletableFuture<List<Timeline>> timelines() {
+        return run(kept -> true, repository::timelines);
     }
 
     /** Reads keys at a moment of a timeline or of its ancestors; see {@link Backup#range}. */

@@ -15,6 +15,7 @@ import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
@@ -173,6 +174,14 @@ public final class MemberBackup implements Backup {
                         .map(image -> image.name().made()),
                 recent.flatMap(Upkeep::lastProof),
                 found);
+    }
+
+    @Override
+    public CompletableFuture<List<Timeline>> timelines() {
+        var now = running.get();
+        return now == null
+                ? CompletableFuture.failedFuture(new BackupException("the backup of this member does not run"))
+                : now.reader.timelines();
     }
 
     @Override

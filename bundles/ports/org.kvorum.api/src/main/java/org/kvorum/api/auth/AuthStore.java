@@ -71,6 +71,12 @@ public interface AuthStore extends AutoCloseable {
     @Nullable
     ErrorCode checkWrite(Caller caller, KeyRange keys);
 
+    /**
+     * Returns the intervals that the caller may read, sorted, with a gap between any two. None is in the form of a
+     * single key. This is no check: it does not look at the age of the login.
+     */
+    List<KeyRange> readable(Caller caller);
+
     // ------------------------------------------------------------ logins
 
     /** Returns whether this member can verify the token, or needs to apply more entries before. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.backup;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupStatus;
@@ -25,6 +26,12 @@ public interface Backup extends AutoCloseable {
 
     /** Returns what this member knows of the backup. Cheap. */
     BackupStatus status();
+
+    /**
+     * Lists the target, like {@link BackupRepository#timelines}. Waits for a running restore or proof. Fails with
+     * {@link BackupException}.
+     */
+    CompletableFuture<List<Timeline>> timelines();
 
     /**
      * Reads keys as they were at a moment. Restores that moment in a scratch folder first, and keeps it for some

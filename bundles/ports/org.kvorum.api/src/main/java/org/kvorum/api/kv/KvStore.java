@@ -2,6 +2,7 @@
 package org.kvorum.api.kv;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
@@ -146,6 +147,14 @@ public interface KvStore extends AutoCloseable {
      * keys.
      */
     KeyUsage usage(KeyRange range);
+
+    /**
+     * Visits the existing keys of an interval at the published revision, in their order. Reads only the index.
+     *
+     * @param visitor returns whether to go on
+     * @return whether the visitor has never returned {@code false}
+     */
+    boolean visitKeys(KeyRange range, Predicate<Bytes> visitor);
 
     /**
      * Estimates which prefixes hold the most bytes, history included; the largest first. Visits the whole index, and

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
@@ -35,6 +36,12 @@ public interface MemberDiagnostics {
 
     /** Returns what this member knows about the continuous backup. Cheap. */
     BackupStatus backup();
+
+    /**
+     * Lists the timelines in the target of the continuous backup, oldest first; none without a backup. May take minutes,
+     * because it waits for a running restore or proof. Fails with {@link org.kvorum.api.backup.BackupException}.
+     */
+    CompletableFuture<List<Timeline>> backupTimelines();
 
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();

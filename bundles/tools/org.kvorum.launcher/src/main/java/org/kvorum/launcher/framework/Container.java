@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -259,6 +260,11 @@ public final class Container {
         var settings = new HashMap<String, String>();
         config.values().forEach((flag, value) -> settings.put("kvorum.config." + flag, value));
         settings.put("kvorum.isolated", String.valueOf(isolated));
+        var platformJars = new StringJoiner("/");
+        for (var jar : distribution.platform()) {
+            platformJars.add(String.valueOf(jar.getFileName()));
+        }
+        settings.put("kvorum.platform", platformJars.toString());
         settings.put(Constants.FRAMEWORK_STORAGE, slot.storage().toString());
         if (!slot.complete()) {
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);

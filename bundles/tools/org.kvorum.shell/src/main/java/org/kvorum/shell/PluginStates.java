@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kvorum.api.assembly.InstalledPlugins;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+
+/** Finds out whether plugins work, from the launcher, their bundles and their components. */
+@Component
+public final class PluginStates implements InstalledPlugins {
+    private final BundleContext context;
+    private final ServiceComponentRuntime components;
+
+    /** Called by the framework. */
+    @Activate
+    public PluginStates(BundleContext context, @Reference ServiceComponentRuntime components) {
+        this.context = context;
+        this.components = components;
+    }
+
+    /**
+     * Kvorum's launcher has a service with the jars of the plugin folders, and the problem of each or an empty text.
+     */
+    @Override
+    public List<Plugin> list() {
+        var plugins = new ArrayList<Plugin>();
+        for (ServiceReference<?> service : PlatformVerb.services(context, Supplier.class, "(kvorum.plugins=true)")) {
+            var jars = (Map<?, ?>) ((Supplier<?>) context.getService(service)).get();
+            context.ungetService(service);
+            jars.forEach((jar, problem) -> plugins.add(plugin((Path) jar, problem.toString())));
+        }
+        return List.copyOf(plugins);
+    }
+
+    private Plugin plugin(Path jar, String problem) {
+        var name = String.valueOf(jar.getFileName());
+        var bundle = context.getBundle(jar.toUri().toString());
+        if (bundle == null) {
+            return problem.isEmpty()
+                    ? new Plugin(name, OptionalLong.empty(), State.UNINSTALLED, "a new copy of the jar installs it again")
+                    : new Plugin(name, OptionalLong.empty(), State.FAILED, problem);
+        }
+        var id = OptionalLong.of(bundle.getBundleId());
+        if (bundle.getState() != Bundle.ACTIVE) {
+            return problem.isEmpty()
+                    ? new Plugin(name, id, State.STOPPED, "'start " + bundle.getBundleId() + "' starts it")
+                    : new Plugin(name, id, State.FAILED, problem);
+        }
+        if (!problem.isEmpty()) {
+            return new Plugin(name, id, State.OUTDATED, title(bundle) + " runs; the new jar was refused: " + problem);
+        }
+        var problems = problems(bundle);
+        return new Plugin(name, id, problems.isEmpty() ? State.ACTIVE : State.FAILED, title(bundle) + problems);
+    }
+
+    /** Returns why components of a bundle do not work, each after a semicolon. */
+    String problems(Bundle bundle) {
+        var text = new StringBuilder();
+        for (var component : components.getComponentDescriptionDTOs(bundle)) {
+            for (var instance : components.getComponentConfigurationDTOs(component)) {
+                if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
+                    text.append("; " + component.name + " has failed: " + rootCause(instance.failure));
+                } else if (instance.state == ComponentConfigurationDTO.SATISFIED && component.immediate) {
+                    text.append("; the class of " + component.name + " cannot be loaded: see the log");
+                }
+                for (var missing : instance.unsatisfiedReferences) {
+                    Stream.of(component.references)
+                            .filter(reference -> reference.name.equals(missing.name))
+                            .forEach(reference -> text.append(
+                                    "; " + component.name + " waits for the service " + reference.interfaceName));
+                }
+            }
+        }
+        return text.toString();
+    }
+
+    private static String rootCause(String trace) {
+        var causes = trace.split("\nCaused by: ", -1);
+        return causes[causes.length - 1].lines().findFirst().orElse("");
+    }
+
+    static String title(Bundle bundle) {
+        return bundle.getSymbolicName() + " " + bundle.getVersion();
+    }
+}
