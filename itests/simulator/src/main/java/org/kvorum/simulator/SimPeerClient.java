@@ -16,6 +16,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -172,6 +173,16 @@ final class SimPeerClient implements PeerClient {
     @Override
     public CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout) {
         return ask(urls, timeout, target -> target.service().sendDatabase(to));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
+        return ask(urls, timeout, target -> target.service().answer(question));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
+        return ask(urls, timeout, target -> CompletableFuture.completedFuture(target.service().question(question)));
     }
 
     @Override

@@ -25,6 +25,15 @@ public final class CertificateNames {
         }
     }
 
+    /** Returns whether the other side has sent a certificate, and that was verified. */
+    public static boolean hasCertificate(SSLSession session) {
+        try {
+            return session.getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
+    }
+
     /** Returns the common name of the subject, or an empty text. If there are several, the last one counts. */
     public static String commonName(X509Certificate certificate) {
         return parsed(certificate).map(read -> read.subject().commonName()).orElse("");

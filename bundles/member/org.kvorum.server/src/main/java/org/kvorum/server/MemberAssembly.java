@@ -30,6 +30,7 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
 import org.kvorum.server.cluster.LivingMembers;
+import org.kvorum.server.cluster.Questions;
 import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
@@ -156,7 +157,9 @@ final class MemberAssembly {
         leaseExpiry = newLeaseExpiry();
         revisionClock = newRevisionClock();
         var leases = newLeaderLeases();
-        roles = newRoles(leases);
+        var questions = new Questions(
+                data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
+        roles = newRoles(leases, questions);
 
         var repairs = new RepairAnswers(
                 repair, runtime, data.memberId(), data.membership(), raft.peers, raft.barrier, storage.snapshotSender);
@@ -171,7 +174,7 @@ final class MemberAssembly {
                         lifecycle::fail,
                         runtime.failPoints()),
                 new PeerRequests(
-                        runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs)));
+                        runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs, questions)));
     }
 
     private static Backup openBackup(Parts parts, ServerSettings options) {
@@ -237,7 +240,7 @@ final class MemberAssembly {
                 runtime.failPoints());
     }
 
-    private Roles newRoles(LeaderLeases leases) {
+    private Roles newRoles(LeaderLeases leases, Questions questions) {
         var machine = state.machine;
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
@@ -251,7 +254,7 @@ final class MemberAssembly {
                         machine.store(),
                         dispatcher.admission().guard(state.hub)),
                 new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
-                new ClusterRequests(dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion),
+                new ClusterRequests(dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
                 new MaintenanceRequests(
                         dispatcher,
                         runtime,

@@ -26,6 +26,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerHandler;
+import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -274,6 +275,16 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     @Override
     public CompletionStage<Void> sendDatabase(long to) {
         return CompletableFuture.failedFuture(new IllegalStateException("no database"));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> answer(PeerQuestion question) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    @Override
+    public Optional<String> question(PeerQuestion question) {
+        return Optional.empty();
     }
 
     @Override

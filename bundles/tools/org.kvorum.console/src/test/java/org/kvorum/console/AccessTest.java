@@ -47,6 +47,11 @@ final class AccessTest {
         }
 
         @Override
+        public Optional<String> certificateName() {
+            return Optional.empty();
+        }
+
+        @Override
         public Bytes body() {
             return Bytes.EMPTY;
         }

@@ -52,6 +52,26 @@ record AccessRules(List<String> origins, List<String> hosts) {
         return false;
     }
 
+    /**
+     * Answers a request that a page of another site has sent with the certificate of its browser, unless that origin is
+     * named; an asterisk does not count. Returns whether it has answered.
+     */
+    boolean refusesOtherSite(HttpExchange exchange) {
+        var origin = Objects.requireNonNullElse(exchange.requestHeader("Origin"), "");
+        var site = exchange.requestHeader("Sec-Fetch-Site");
+        // Not every browser sends that header for a WebSocket.
+        boolean foreign = site == null
+                ? exchange.wantsWebSocket() && !origin.isEmpty() && !origin.endsWith("://" + exchange.host())
+                : site.equals("cross-site") || site.equals("same-site");
+        boolean refused = foreign
+                && !origins.contains(origin)
+                && exchange.certificateName().isPresent();
+        if (refused) {
+            exchange.text(403, "A page of another site may use the certificate of a browser only if --cors names it.\n");
+        }
+        return refused;
+    }
+
     private static void allow(HttpExchange exchange, String origin) {
         exchange.header("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
         exchange.header("Access-Control-Allow-Origin", origin);

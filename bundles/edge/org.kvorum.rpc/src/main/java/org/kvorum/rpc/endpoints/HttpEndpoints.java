@@ -14,7 +14,6 @@ import org.kvorum.http.web.HttpExchange;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.http.web.Profiles;
 import org.kvorum.rpc.gateway.Gateway;
-import org.kvorum.tls.CertificateNames;
 
 /** Selects the handler for a path. Thread-safe. */
 public final class HttpEndpoints {
@@ -80,12 +79,10 @@ public final class HttpEndpoints {
     /** Routes a request to the endpoints for clients: all of them. */
     public HttpBody forClients(HttpExchange exchange) {
         var path = exchange.path();
-        var pages = options.pages().find(path);
-        if (pages != null) {
+        var mount = options.pages().find(path);
+        if (mount != null) {
             // without the headers that allow pages of other origins to read the answer
-            return rules.refusesHost(exchange)
-                    ? HttpBody.IGNORED
-                    : HttpRouter.of(pages).open(exchange);
+            return rules.refusesHost(exchange) ? HttpBody.IGNORED : forPages(exchange, mount);
         }
         boolean forGateway = options.gateway() && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
         if (!forGateway) {
@@ -95,16 +92,26 @@ public final class HttpEndpoints {
                 }
             });
         }
-        if (refusesCertificate(exchange) || rules.answered(exchange) || exchange.redirectToCleanPath()) {
+        if (refusesCertificate(exchange) || rules.refusesOtherSite(exchange) || rules.answered(exchange) || exchange.redirectToCleanPath()) {
             return HttpBody.IGNORED;
         }
         var current = path.startsWith(OLD_PREFIX) ? PREFIX + path.substring(OLD_PREFIX.length()) : path;
         var served = gateway();
+        // A certificate does not identify users here, because in etcd it would be that of the gateway itself.
         if (exchange.wantsWebSocket()) {
-            exchange.upgradeToWebSocket(request -> served.open(request, current), served.bodyBytesMax());
+            exchange.upgradeToWebSocket(request -> served.open(request, current, null), served.bodyBytesMax());
             return HttpBody.IGNORED;
         }
-        return served.open(exchange, current);
+        return served.open(exchange, current, null);
+    }
+
+    private HttpBody forPages(HttpExchange exchange, PageMounts.Mount mount) {
+        var below = exchange.path().substring(mount.path().length());
+        if (!below.startsWith(PREFIX) || !mount.pages().passesToGateway(exchange.head())) {
+            return HttpRouter.of(mount.pages()).open(exchange);
+        }
+        var user = options.usersFromCertificates() ? exchange.certificateName().orElse(null) : null;
+        return gateway().open(exchange, below, user);
     }
 
     /**
@@ -114,7 +121,7 @@ public final class HttpEndpoints {
     private boolean refusesCertificate(HttpExchange exchange) {
         boolean named = options.usersFromCertificates()
                 && member.users().auth().isEnabled()
-                && exchange.session().flatMap(CertificateNames::commonName).isPresent();
+                && !exchange.certificateName().orElse("").isEmpty();
         if (named) {
             exchange.text(
                     400,

@@ -11,7 +11,8 @@ import org.kvorum.api.web.WebPages;
 public final class PageMounts {
     private final List<Mount> mounts = new CopyOnWriteArrayList<>();
 
-    private record Mount(String path, WebPages pages) {
+    /** Pages, and the path below which they are. */
+    record Mount(String path, WebPages pages) {
         boolean serves(String requested) {
             return requested.equals(path) || requested.startsWith(path + "/");
         }
@@ -34,11 +35,10 @@ public final class PageMounts {
      * Returns the pages for a path, those with the longest path if there are several; {@code null} if there are none.
      */
     @Nullable
-    WebPages find(String path) {
+    Mount find(String path) {
         return mounts.stream()
                 .filter(mount -> mount.serves(path))
                 .max(Comparator.comparingInt(mount -> mount.path().length()))
-                .map(Mount::pages)
                 .orElse(null);
     }
 }

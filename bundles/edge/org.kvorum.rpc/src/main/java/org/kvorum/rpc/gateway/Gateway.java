@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.gateway;
 
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -38,8 +39,12 @@ public final class Gateway {
         return bodyBytesMax;
     }
 
-    /** Begins a call of the method at the path, which begins with {@code /v3/}. */
-    public HttpBody open(HttpExchange exchange, String path) {
+    /**
+     * Begins a call of the method at the path, which begins with {@code /v3/}.
+     *
+     * @param certificateUser the user that the certificate of the client names; {@code null} if it must not name one
+     */
+    public HttpBody open(HttpExchange exchange, String path, @Nullable String certificateUser) {
         var descriptor = routes.find(path);
         if (descriptor == null) {
             return refuse(exchange, new RpcException(StatusCode.NOT_FOUND, "Not Found"));
@@ -55,8 +60,8 @@ public final class Gateway {
         GatewayCall call;
         try {
             call = mounted.method() instanceof RpcMethod.Unary unary
-                    ? new GatewayUnary(exchange, mounted, unary, descriptor, this)
-                    : new GatewayStream(exchange, mounted, descriptor, this);
+                    ? new GatewayUnary(exchange, mounted, unary, descriptor, this, certificateUser)
+                    : new GatewayStream(exchange, mounted, descriptor, this, certificateUser);
         } catch (RpcException e) {
             return refuse(exchange, e);
         }

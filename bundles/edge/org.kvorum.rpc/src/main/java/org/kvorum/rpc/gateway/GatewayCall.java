@@ -63,12 +63,12 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
     private @Nullable Runnable cancelTimer;
 
     /**
-     * Reads the headers. A certificate does not identify users, because in etcd it would be that of the gateway itself.
+     * Reads the headers.
      *
      * @throws RpcException if the timeout is invalid
      */
-    GatewayCall(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway) {
-        super(mounted, gateway.interceptor, exchange.memory(), null, exchange::remoteAddress);
+    GatewayCall(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway, @Nullable String certificateUser) {
+        super(mounted, gateway.interceptor, exchange.memory(), certificateUser, exchange::remoteAddress);
         this.exchange = exchange;
         this.mounted = mounted;
         this.descriptor = descriptor;

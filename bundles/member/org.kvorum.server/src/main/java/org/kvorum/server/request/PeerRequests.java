@@ -15,6 +15,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.LeaseReply;
+import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -22,6 +23,7 @@ import org.kvorum.command.RequestText;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.Promotion;
+import org.kvorum.server.cluster.Questions;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
@@ -35,7 +37,8 @@ public record PeerRequests(
         ReadBarrier barrier,
         LeaderLeases leases,
         Promotion promotion,
-        RepairAnswers repairs)
+        RepairAnswers repairs,
+        Questions questions)
         implements PeerService {
     @Override
     public List<MemberInfo> members() {
@@ -100,6 +103,16 @@ public record PeerRequests(
     @Override
     public CompletionStage<Void> sendDatabase(long to) {
         return repairs.sendDatabase(to);
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> answer(PeerQuestion question) {
+        return questions.answer(question);
+    }
+
+    @Override
+    public Optional<String> question(PeerQuestion question) {
+        return questions.question(question);
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -198,6 +199,26 @@ public final class HttpPeerClient implements PeerClient {
             // The receiver must not take the sender for a peer.
             post.headers().remove(PeerHeaders.PEER_URLS);
             return post;
+        });
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
+        return textAt(urls, timeout, QuestionPath.write(QuestionPath.ANSWER, question));
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
+        return textAt(urls, timeout, QuestionPath.write(QuestionPath.FETCH, question));
+    }
+
+    private CompletionStage<Optional<String>> textAt(List<String> urls, Duration timeout, String path) {
+        return ask(urls, timeout, () -> request(HttpMethod.POST, path, Bytes.EMPTY), reply -> {
+            if (reply.status() == 404) {
+                return Optional.empty();
+            }
+            expectOk(reply);
+            return Optional.of(reply.body().toStringUtf8());
         });
     }
 

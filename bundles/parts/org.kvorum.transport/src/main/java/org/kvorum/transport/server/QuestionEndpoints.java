@@ -8,10 +8,13 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.transport.LeaseReply;
+import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
@@ -20,6 +23,7 @@ import org.kvorum.sockets.Defects;
 import org.kvorum.transport.net.JsonAnswers;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
+import org.kvorum.transport.net.QuestionPath;
 import org.kvorum.transport.net.RepairMessage;
 import org.kvorum.transport.net.StatusMessage;
 import org.kvorum.transport.peer.Local;
@@ -62,6 +66,10 @@ final class QuestionEndpoints {
                     promote(exchange, path.substring(PROMOTE.length()));
                 } else if (path.startsWith(RepairMessage.DATABASE_PATH)) {
                     post(exchange, body, this::database);
+                } else if (path.startsWith(QuestionPath.ANSWER)) {
+                    named(exchange, QuestionPath.ANSWER, question -> answerOf(exchange, question));
+                } else if (path.startsWith(QuestionPath.FETCH)) {
+                    named(exchange, QuestionPath.FETCH, question -> exchange.answer(text(service.question(question))));
                 } else {
                     exchange.answer(HttpAnswers.notFound());
                 }
@@ -103,6 +111,27 @@ final class QuestionEndpoints {
                                 sent -> HttpAnswers.noContent(),
                                 HttpAnswers.internalError()),
                         () -> exchange.answer(HttpAnswers.notFound()));
+    }
+
+    private static void named(Exchange exchange, String prefix, Consumer<PeerQuestion> handler) {
+        if (exchange.is("POST")) {
+            QuestionPath.read(prefix, exchange.path())
+                    .ifPresentOrElse(handler, () -> exchange.answer(HttpAnswers.notFound()));
+        } else {
+            exchange.answer(HttpAnswers.methodNotAllowed("POST"));
+        }
+    }
+
+    /** The answer may take hours. The {@link ReceivingTimeout} spares a connection that is not being read. */
+    private void answerOf(Exchange exchange, PeerQuestion question) {
+        var connection = exchange.channel().config();
+        connection.setAutoRead(false);
+        var answer = service.answer(question).whenComplete((text, failure) -> connection.setAutoRead(true));
+        later(exchange, answer, QuestionEndpoints::text, HttpAnswers.internalError());
+    }
+
+    private static FullHttpResponse text(Optional<String> text) {
+        return text.map(known -> HttpAnswers.of(200, TEXT, Bytes.utf8(known))).orElseGet(HttpAnswers::notFound);
     }
 
     private void downgrade(Exchange exchange) {

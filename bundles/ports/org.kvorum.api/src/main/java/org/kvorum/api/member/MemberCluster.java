@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.kv.ErrorCode;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -36,4 +42,25 @@ public interface MemberCluster {
      * A follower forwards the request to the leader, which checks the permissions of the caller again.
      */
     CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
+
+    /**
+     * Asks a bundle of another member, over the port for peers. Needs no majority, and checks no permissions. The
+     * question is delivered at most once.
+     *
+     * @param topic as the bundle has given it to {@link #answer}
+     * @param timeout the time for the answer. A member that does not take the question is given up after a few seconds
+     * @return the answer; empty if the member takes no questions of this topic, as an etcd does. Fails with
+     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not got the question,
+     *     or with {@link ErrorCode#TIMEOUT} if it has got it, but its answer is missing
+     */
+    CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout);
+
+    /**
+     * Answers what other members {@linkplain #ask ask}. Only those in the member list can do so.
+     *
+     * @param topic lower-case letters and dots, such as the name of the bundle; replaces an earlier handler of it
+     * @param handler called on an event loop; must not block
+     * @return ends the answering
+     */
+    Cancellable answer(String topic, Function<String, CompletionStage<String>> handler);
 }

@@ -56,6 +56,15 @@ public interface PeerClient extends AutoCloseable {
     CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
 
     /**
+     * Tells a member of Kvorum that it should fetch a question and answer it ({@code POST /kvorum/question}). Completes
+     * with the answer; empty if the member takes no such questions.
+     */
+    CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout);
+
+    /** Fetches a question from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
+    CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout);
+
+    /**
      * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the
      * member has taken it; it may still be lost.
      */

@@ -49,4 +49,10 @@ public interface PeerService {
 
     /** Sends the database to a member that says that it needs it. Completes when the transfer is over. */
     CompletionStage<Void> sendDatabase(long to);
+
+    /** Fetches a question from its sender, and answers it; empty if there is no such topic, member or question. */
+    CompletionStage<Optional<String>> answer(PeerQuestion question);
+
+    /** Returns a question that this member has for the sender, and forgets it; empty if there is none. */
+    Optional<String> question(PeerQuestion question);
 }

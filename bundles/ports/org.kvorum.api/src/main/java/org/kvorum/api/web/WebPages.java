@@ -27,4 +27,15 @@ public interface WebPages {
 
     /** Answers a request. If the stage fails, the client gets status 500, and the reason is logged. */
     CompletionStage<WebResponse> answer(WebRequest request);
+
+    /**
+     * Decides whether the member's JSON gateway answers a request below {@code PATH/v3/}; otherwise {@link #answer} does.
+     * Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser sends its certificate for
+     * other sites too, so require something that they cannot send, such as a header of your own.
+     *
+     * @param head the request without its body
+     */
+    default boolean passesToGateway(WebRequest head) {
+        return false;
+    }
 }

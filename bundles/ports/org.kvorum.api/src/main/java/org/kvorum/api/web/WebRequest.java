@@ -28,6 +28,12 @@ public interface WebRequest {
     /** Returns the host and port of the client. */
     String remoteAddress();
 
+    /**
+     * Returns the common name of the client's verified certificate, which may be an empty text; absent if the client has
+     * sent no certificate. It names a user only with {@code --client-cert-auth}.
+     */
+    Optional<String> certificateName();
+
     /** Returns whether the client runs on this machine. */
     boolean isLocal();
 }

@@ -20,6 +20,9 @@ public record Facts(
         Map<String, String> failures,
         Map<Long, Long> earlierCommits,
         Map<Long, KvHash.Value> hashes) {
+    /** The failure of an endpoint that an observer inside the cluster has no way to ask. It says nothing against it. */
+    public static final String NOT_ASKED = "it is an etcd, or has no console";
+
     /** Copies the collections. */
     public Facts {
         observations = List.copyOf(observations);

@@ -34,13 +34,7 @@ final class MemberChecks {
     private static Optional<Finding> condition(Facts facts, Roster roster, MemberState member) {
         return switch (member.condition()) {
             case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
-            case CONNECTED ->
-                about(
-                        member,
-                        WARNING,
-                        Topic.ACCESS,
-                        "Other members reach it, but it does not answer here",
-                        "Check its --advertise-client-urls, or name an address that works in --endpoints.");
+            case CONNECTED -> connected(member);
             case LEADERLESS ->
                 roster.hasLeader()
                         ? about(
@@ -100,6 +94,22 @@ final class MemberChecks {
                                 ? "Start it, or read its log. " + afterLoss(roster, member)
                                 : "Start it, or read its log.");
         };
+    }
+
+    private static Optional<Finding> connected(MemberState member) {
+        return member.detail().equals(Facts.NOT_ASKED)
+                ? about(
+                        member,
+                        Finding.Severity.NOTE,
+                        Topic.ACCESS,
+                        "Other members reach it, but it cannot be examined from here",
+                        "Run 'kvorumctl doctor', which asks its client port.")
+                : about(
+                        member,
+                        WARNING,
+                        Topic.ACCESS,
+                        "Other members reach it, but it does not answer here",
+                        "Check its --advertise-client-urls, or name an address that works in --endpoints.");
     }
 
     private static String afterLoss(Roster roster, MemberState member) {

@@ -29,10 +29,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.web.WebRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.sockets.AddressText;
 import org.kvorum.sockets.Defects;
+import org.kvorum.tls.CertificateNames;
 
 /** A request and its response, which any thread may send, but only once. */
 public final class HttpExchange {
@@ -127,6 +129,18 @@ public final class HttpExchange {
     public Optional<SSLSession> session() {
         return Optional.ofNullable(connection.pipeline().get(SslHandler.class))
                 .map(tls -> tls.engine().getSession());
+    }
+
+    /** See {@link WebRequest#certificateName}. */
+    public Optional<String> certificateName() {
+        return session()
+                .filter(CertificateNames::hasCertificate)
+                .map(session -> CertificateNames.commonName(session).orElse(""));
+    }
+
+    /** Returns the request without its body. */
+    public WebRequest head() {
+        return new PageBody.Request(this, Bytes.EMPTY);
     }
 
     /** Returns the host and port of the client; empty if they are unknown. */

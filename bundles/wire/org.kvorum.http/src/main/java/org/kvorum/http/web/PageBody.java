@@ -51,7 +51,8 @@ final class PageBody {
         exchange.text(500, "Internal Server Error\n");
     }
 
-    private record Request(HttpExchange exchange, Bytes body) implements WebRequest {
+    /** A request as pages see it. */
+    record Request(HttpExchange exchange, Bytes body) implements WebRequest {
         @Override
         public String method() {
             return exchange.method();
@@ -75,6 +76,11 @@ final class PageBody {
         @Override
         public String remoteAddress() {
             return exchange.remoteAddress();
+        }
+
+        @Override
+        public Optional<String> certificateName() {
+            return exchange.certificateName();
         }
 
         @Override

@@ -56,8 +56,8 @@ public final class DoctorVerb {
         if (recover && call.format() != Format.SIMPLE) {
             throw CommandFailure.badArguments("--recover talks to a person, and takes no -w");
         }
-        try (var requests = new Requests(call)) {
-            var examination = new Examination(call, requests);
+        try (var requests = Requests.of(call)) {
+            var examination = new Examination(call.client().endpoints(), requests, call::stop);
             var diagnosis = Diagnosis.of(examination.facts(call.values().is("hashes")));
             call.show(new DiagnosisReply(diagnosis));
             if (recover) {

@@ -2,17 +2,20 @@
 package org.kvorum.cli.verb.doctor;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Method;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.Call;
+import org.kvorum.cli.Doctor;
+import org.kvorum.cli.Stop;
 import org.kvorum.cli.command.Client;
 import org.kvorum.cli.command.GoStatus;
 import org.kvorum.client.diagnosis.Facts;
@@ -24,9 +27,35 @@ import org.kvorum.proto.etcdserverpb.HashKVResponse;
  * Collects the facts about a cluster. It visits the given endpoints, then the other members that these name, and after
  * a pause again all that have answered. The visits of each round run at the same time.
  */
-record Examination(Call call, Requests requests) {
+public final class Examination {
     /** The time in which a member must apply what is committed, and over which its syncs are measured. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final List<String> endpoints;
+    private final Requests requests;
+    private final Predicate<Duration> stopped;
+
+    /**
+     * Creates an examination.
+     *
+     * @param stopped waits for a time, and returns whether the examination was stopped meanwhile
+     */
+    Examination(List<String> endpoints, Requests requests, Predicate<Duration> stopped) {
+        this.endpoints = endpoints;
+        this.requests = requests;
+        this.stopped = stopped;
+    }
+
+    /** See {@link Doctor#examine}. */
+    public static Facts facts(Doctor.Members members, List<String> endpoints, Duration timeout, InstantSource clock) {
+        try (var requests = new Requests(members, timeout, clock)) {
+            return new Examination(endpoints, requests, new Stop()::await).facts(false);
+        }
+    }
+
+    Requests requests() {
+        return requests;
+    }
 
     /**
      * Returns the facts.
@@ -35,10 +64,10 @@ record Examination(Call call, Requests requests) {
      */
     Facts facts(boolean withHashes) {
         var visits = new LinkedHashMap<String, Visit>();
-        visit(call.client().endpoints(), visits);
+        visit(endpoints, visits);
         visit(unvisited(visits), visits);
         var earlier = observations(visits);
-        if (!earlier.isEmpty() && call.stop(PAUSE)) {
+        if (!earlier.isEmpty() && stopped.test(PAUSE)) {
             throw new CommandFailure(CommandFailure.INTERRUPTED, GoStatus.CANCELED);
         }
         visit(earlier.stream().map(Observation::endpoint).toList(), visits);
@@ -55,8 +84,8 @@ record Examination(Call call, Requests requests) {
                 withHashes ? hashes(observations) : Map.of());
     }
 
-    private void visit(List<String> endpoints, Map<String, Visit> visits) {
-        var running = endpoints.stream()
+    private void visit(List<String> targets, Map<String, Visit> visits) {
+        var running = targets.stream()
                 .distinct()
                 .map(endpoint -> {
                     var earlier = Optional.ofNullable(visits.get(endpoint)).flatMap(Visit::scrape);

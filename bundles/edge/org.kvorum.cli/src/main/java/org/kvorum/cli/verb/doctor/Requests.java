@@ -1,26 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.verb.doctor;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.cli.Doctor;
 import org.kvorum.cli.command.Call;
 import org.kvorum.cli.command.Client;
 import org.kvorum.client.net.Page;
 
-/** Starts requests that run at the same time. Each ends within {@code --command-timeout}. Thread-safe. */
+/** Starts requests that run at the same time. Each ends within a timeout. Thread-safe. */
 final class Requests implements AutoCloseable {
-    private final Call call;
-    private final Client client;
-    private final Instant start;
-    private final long startNanos;
+    private final Doctor.Members members;
+    private final Duration timeout;
+    private final InstantSource clock;
 
     /** Logins, look-ups of names and pages block. */
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
@@ -29,30 +33,56 @@ final class Requests implements AutoCloseable {
         return thread;
     });
 
-    Requests(Call call) {
-        this.call = call;
-        this.client = call.client();
-        this.start = call.execution().host().now();
-        this.startNanos = call.nanoTime();
+    Requests(Doctor.Members members, Duration timeout, InstantSource clock) {
+        this.members = members;
+        this.timeout = timeout;
+        this.clock = clock;
+    }
+
+    /** Returns the requests of a command, over its connections. */
+    static Requests of(Call call) {
+        var start = call.execution().host().now();
+        long startNanos = call.nanoTime();
+        return new Requests(
+                new Connected(call.client(), call.isInShell()),
+                call.client().timeout(),
+                () -> start.plusNanos(call.nanoTime() - startNanos));
+    }
+
+    private record Connected(Client client, boolean inShell) implements Doctor.Members {
+        @Override
+        public Future<Bytes> call(String endpoint, Method method, Bytes request) {
+            return client.askQuietly(endpoint, method, request);
+        }
+
+        @Override
+        public Page page(String endpoint, String path) throws IOException {
+            return client.page(endpoint, path);
+        }
+
+        @Override
+        public boolean isLocal(String endpoint) {
+            return inShell && client.endpoints().contains(endpoint);
+        }
     }
 
     /** Returns the time by a clock that does not jump. */
     Instant now() {
-        return start.plusNanos(call.nanoTime() - startNanos);
+        return clock.instant();
     }
 
     /** Returns whether the endpoint is the member in whose shell the command runs. */
     boolean isLocal(String endpoint) {
-        return call.isInShell() && client.endpoints().contains(endpoint);
+        return members.isLocal(endpoint);
     }
 
     <T> CompletableFuture<T> ask(String endpoint, Method method, Bytes request, Function<Bytes, T> decoder) {
         return bounded(start(
-                () -> decoder.apply(client.askQuietly(endpoint, method, request).get())));
+                () -> decoder.apply(members.call(endpoint, method, request).get())));
     }
 
     CompletableFuture<Page> page(String endpoint, String path) {
-        return bounded(start(() -> client.page(endpoint, path)));
+        return bounded(start(() -> members.page(endpoint, path)));
     }
 
     /** Runs a task on a thread of its own, without a time limit. */
@@ -64,7 +94,7 @@ final class Requests implements AutoCloseable {
 
     /** Leaves a request the time to fail by its own deadline, whose error says more. */
     private <T> CompletableFuture<T> bounded(CompletableFuture<T> request) {
-        return request.orTimeout(client.timeout().plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
+        return request.orTimeout(timeout.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

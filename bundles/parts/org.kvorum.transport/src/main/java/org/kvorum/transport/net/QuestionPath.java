@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.transport.net;
+
+import java.util.Optional;
+import org.kvorum.api.transport.PeerQuestion;
+
+/** The name of a question as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only members of Kvorum use it. */
+public final class QuestionPath {
+    /** The beginning of the path that requests an answer. */
+    public static final String ANSWER = "/kvorum/question/";
+
+    /** The beginning of the path that fetches the question. */
+    public static final String FETCH = "/kvorum/ticket/";
+
+    private QuestionPath() {}
+
+    static String write(String prefix, PeerQuestion question) {
+        return prefix + Long.toHexString(question.sender()) + "/" + question.topic() + "/" + question.ticket();
+    }
+
+    /** Reads a path that begins with the prefix; empty if it is malformed. */
+    public static Optional<PeerQuestion> read(String prefix, String path) {
+        var parts = path.substring(prefix.length()).split("/", -1);
+        return parts.length == 3 && parts[1].matches("[a-z.]{1,100}") && parts[2].matches("[\\w-]{1,100}")
+                ? PeerHeaders.id(parts[0]).map(sender -> new PeerQuestion(sender, parts[1], parts[2]))
+                : Optional.empty();
+    }
+}
