@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +75,7 @@ final class Access {
                 Map.entry("Cache-Control", "no-cache"));
     }
 
-    static WebResponse json(JsonElement body) {
-        return new WebResponse(200, "application/json", headers(""), Bytes.utf8(body.toString()));
+    static WebResponse json(String body) {
+        return new WebResponse(200, "application/json", headers(""), Bytes.utf8(body));
     }
 }

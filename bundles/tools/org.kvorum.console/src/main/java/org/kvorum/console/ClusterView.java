@@ -5,53 +5,64 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 
-/**
- * The state of all members, for pages that wait for changes. While no page waits, this object only notes changes of the
- * leader.
- */
+/** The state of all members, for pages that wait for changes. Does nothing while no page waits. */
 final class ClusterView implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
-    /** Other members are asked after this many ticks, or when the leader changes. */
-    private static final int TICKS_PER_QUESTION = 4;
 
-    private static final Duration LEADER_CHECK = Duration.ofSeconds(1);
-    private static final int LEADERS_MAX = 20;
+    /** The pause between two rounds of questions to the other members. */
+    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** An older round is not used. */
+    private static final long USABLE_NANOS = Duration.ofSeconds(4).toNanos();
 
     private final Member member;
     private final EventLoop loop;
-    private final InstantSource clock;
+    private final Ticker ticker;
     /** The pages that wait, by the tag of the state that they know. */
     private final WaitingPages<String> waiting;
 
     // the following state is used on the loop only
     private JsonObject newest = new JsonObject();
-    private final Deque<Leader> leaders = new ArrayDeque<>();
-    private final Map<Long, MemberStatus> statuses = new HashMap<>();
+    private @Nullable Round round;
     private boolean ticking;
     private boolean asking;
-    private int ticks;
 
-    private record Leader(Instant since, long term, long id) {}
+    /**
+     * The answers of the members.
+     *
+     * @param earlierCommit the highest commit index in the round before. Members do not answer at the same instant, so
+     *     only an earlier index shows a lag under any load
+     */
+    record Round(long endNanos, List<MemberStatus> statuses, OptionalLong earlierCommit) {
+        OptionalLong commit() {
+            return statuses.stream().mapToLong(MemberStatus::committedIndex).max();
+        }
 
-    ClusterView(Member member, EventLoop loop, InstantSource clock) {
+        /** Returns how many entries the member has not applied, of those that were committed a second before. */
+        OptionalLong behind(MemberStatus status) {
+            return earlierCommit.stream()
+                    .map(commit -> Math.max(0, commit - status.appliedIndex()))
+                    .findFirst();
+        }
+    }
+
+    ClusterView(Member member, EventLoop loop, Ticker ticker) {
         this.member = member;
         this.loop = loop;
-        this.clock = clock;
+        this.ticker = ticker;
         this.waiting = new WaitingPages<>(loop, seen -> newest);
-        loop.execute(this::watchLeader);
     }
 
     /**
@@ -65,30 +76,10 @@ final class ClusterView implements AutoCloseable {
             waiting.add(seen, answer);
             if (!ticking) {
                 ticking = true;
-                ticks = 0;
                 tick();
             }
         });
         return answer;
-    }
-
-    private void watchLeader() {
-        noteLeader();
-        loop.schedule(LEADER_CHECK, this::watchLeader);
-    }
-
-    /** Returns whether the leader has changed. */
-    private boolean noteLeader() {
-        long id = member.leader();
-        var last = leaders.peekLast();
-        if (last != null && last.id() == id) {
-            return false;
-        }
-        leaders.add(new Leader(clock.instant(), member.term(), id));
-        if (leaders.size() > LEADERS_MAX) {
-            leaders.remove();
-        }
-        return true;
     }
 
     private void tick() {
@@ -96,29 +87,37 @@ final class ClusterView implements AutoCloseable {
             ticking = false;
             return;
         }
-        if ((noteLeader() || ticks % TICKS_PER_QUESTION == 0) && !asking) {
-            asking = true;
-            var unused = member.diagnostics()
-                    .statuses()
-                    .whenComplete((found, failure) -> loop.execute(() -> {
-                        asking = false;
-                        statuses.clear();
-                        if (found != null) {
-                            found.forEach(status -> statuses.put(status.memberId(), status));
-                        }
-                    }));
+        var usable = round != null && ticker.nanos() - round.endNanos() < USABLE_NANOS ? round : null;
+        if (!asking && (usable == null || ticker.nanos() - usable.endNanos() >= PAUSE_NANOS)) {
+            ask(usable == null ? OptionalLong.empty() : usable.commit());
         }
-        ticks++;
-        newest = state();
-        var tag = Integer.toHexString(newest.toString().hashCode());
-        newest.addProperty("tag", tag);
-        waiting.answer(seen -> !seen.equals(tag));
+        if (usable != null) {
+            publish(usable);
+        }
         loop.schedule(TICK, this::tick);
     }
 
-    private JsonObject state() {
+    private void ask(OptionalLong earlierCommit) {
+        asking = true;
+        var unused = member.diagnostics()
+                .statuses()
+                .whenComplete((statuses, failure) -> loop.execute(() -> {
+                    asking = false;
+                    var ended = new Round(ticker.nanos(), failure == null ? statuses : List.of(), earlierCommit);
+                    round = ended;
+                    publish(ended);
+                }));
+    }
+
+    private void publish(Round answers) {
+        newest = state(answers);
+        var tag = Integer.toHexString(newest.toString().hashCode());
+        newest.addProperty("tag", tag);
+        waiting.answer(seen -> !seen.equals(tag));
+    }
+
+    private JsonObject state(Round answers) {
         var own = member.status();
-        statuses.put(own.memberId(), own);
         var state = new JsonObject();
         state.addProperty("self", id(own.memberId()));
         state.addProperty("cluster", id(own.clusterId()));
@@ -130,12 +129,10 @@ final class ClusterView implements AutoCloseable {
         state.addProperty("compacted", member.keys().store().compactRevision());
         state.addProperty("keys", member.keys().store().keys());
         state.addProperty("leases", member.leases().lessor().size());
-        long committed = statuses.values().stream()
-                .mapToLong(MemberStatus::committedIndex)
-                .max()
-                .orElse(0);
         var members = new JsonArray();
-        member.cluster().members().forEach(info -> members.add(member(info, committed)));
+        member.cluster().members().stream()
+                .sorted(Comparator.comparing(Names::of))
+                .forEach(info -> members.add(member(info, answers)));
         state.add("members", members);
         var alarms = new JsonArray();
         own.alarms().forEach(alarm -> {
@@ -145,33 +142,28 @@ final class ClusterView implements AutoCloseable {
             alarms.add(shown);
         });
         state.add("alarms", alarms);
-        var changes = new JsonArray();
-        leaders.descendingIterator().forEachRemaining(leader -> {
-            var shown = new JsonObject();
-            shown.addProperty("since", leader.since().toEpochMilli());
-            shown.addProperty("term", leader.term());
-            shown.addProperty("leader", leader.id() == 0 ? "" : id(leader.id()));
-            changes.add(shown);
-        });
-        state.add("leaders", changes);
         return state;
     }
 
-    private JsonObject member(MemberInfo info, long committed) {
+    private static JsonObject member(MemberInfo info, Round answers) {
         var shown = new JsonObject();
         shown.addProperty("id", id(info.id()));
         shown.addProperty("name", info.name());
         shown.addProperty("learner", info.learner());
         shown.addProperty("peerUrls", String.join(" ", info.peerUrls()));
         shown.addProperty("clientUrls", String.join(" ", info.clientUrls()));
-        var status = statuses.get(info.id());
-        shown.addProperty("answers", status != null);
-        if (status != null) {
-            shown.addProperty("behind", Math.max(0, committed - status.appliedIndex()));
+        var answer = answers.statuses().stream()
+                .filter(status -> status.memberId() == info.id())
+                .findFirst();
+        shown.addProperty("answers", answer.isPresent());
+        answer.ifPresent(status -> {
+            answers.behind(status).ifPresent(entries -> shown.addProperty("behind", entries));
             shown.addProperty("size", status.dbSizeBytes());
             shown.addProperty("sizeInUse", status.dbSizeInUseBytes());
-            shown.addProperty("quota", status.quotaBytes());
-        }
+            if (status.quotaBytes() > 0) {
+                shown.addProperty("quota", status.quotaBytes());
+            }
+        });
         return shown;
     }
 

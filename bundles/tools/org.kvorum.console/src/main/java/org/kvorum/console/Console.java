@@ -6,17 +6,15 @@ import static org.kvorum.api.auth.Access.ROOT;
 import static org.kvorum.api.auth.Access.USERS;
 import static org.kvorum.console.Route.atOnce;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.auth.Caller;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
@@ -37,25 +35,40 @@ final class Console implements WebPages, AutoCloseable {
     private final ClusterView cluster;
     private final History history;
     private final BackupView backups;
+    private final Health health;
+    private final Sessions sessions;
     private final Router router;
+    /** The answering of other members. */
+    private final List<Cancellable> topics;
 
     Console(Member member, Environment environment, ConsoleServices services) {
         this.member = member;
         this.services = services;
         this.loop = environment.newEventLoop("console", failure -> LOG.error("the console failed", failure));
-        this.cluster = new ClusterView(member, loop, environment.clock());
+        this.cluster = new ClusterView(member, loop, environment.ticker());
         this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
         this.backups = new BackupView(member, services::settings, loop, environment.ticker());
-        this.router = new Router(member, routes());
+        var witness = new Witness(services, new Timeline(member, loop, environment), environment, loop);
+        this.health = new Health(member, environment, witness);
+        this.sessions = new Sessions(member, services);
+        this.router = new Router(member, sessions, routes());
+        this.topics = List.of(
+                member.cluster().answer(Forwarding.TOPIC, router::answerForwarded),
+                member.cluster().answer(Witness.TOPIC, witness::answer));
     }
 
     /** Returns all kinds of requests. Those for root show keys or settings without a check of permissions. */
     private List<Route> routes() {
+        var actions = new MemberActions(member.maintenance());
         return List.of(
-                Route.of("data/session", EVERYBODY, atOnce(query -> session(query.caller()))),
+                Route.of("data/session", EVERYBODY, atOnce(query -> sessions.describe(query.caller()))),
+                Route.of("data/health", USERS, query -> health.current(isRoot(query))),
                 Route.of("data/cluster", USERS, query -> cluster.next(query.text("seen"))),
                 Route.ofMember("data/history", USERS, query -> history.after(query.number("after"), isRoot(query))),
-                Route.ofMember("data/slow", ROOT, atOnce(query -> slowRequests())),
+                Route.ofMember("data/slow", ROOT, atOnce(query -> SlowList.of(services.slowRequests()))),
+                Route.ofLeader("action/lead", ROOT, actions::lead),
+                Route.ofMember("action/defragment", ROOT, actions::defragment),
+                Route.ofMember("action/engine", ROOT, actions::switchEngine),
                 // the cluster is above, its data below
                 Route.ofKeys("data/keys", USERS, query -> new KeyTree(member).list(query)),
                 Route.ofKeys("data/search", USERS, query -> KeySearch.page(member, query)),
@@ -74,8 +87,7 @@ final class Console implements WebPages, AutoCloseable {
 
     @Override
     public CompletionStage<WebResponse> answer(WebRequest request) {
-        var refusal =
-                Access.refusal(request, services.settings(), member.cluster().members());
+        var refusal = refusal(request);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
@@ -87,49 +99,24 @@ final class Console implements WebPages, AutoCloseable {
                 request.method().equals("GET") ? assets.answer(path, request) : WebResponse.text(405, "Use GET.\n"));
     }
 
-    /** Tells the page whether it needs a login, and for whom it shows data. */
-    private JsonElement session(Caller caller) {
-        var auth = member.users().auth();
-        var session = new JsonObject();
-        session.addProperty("authentication", auth.isEnabled());
-        boolean valid = auth.checkUser(caller) == null && auth.checkLogin(caller) == null;
-        session.addProperty("user", valid ? caller.username() : "");
-        session.addProperty("root", valid && auth.checkRoot(caller) == null);
-        session.addProperty("valid", valid);
-        session.addProperty("gateway", services.settings().get(Setting.ENABLE_GRPC_GATEWAY));
-        var pages = new JsonArray();
-        services.pages().forEach(page -> {
-            var shown = new JsonObject();
-            shown.addProperty("title", page.title());
-            shown.addProperty("path", page.path());
-            pages.add(shown);
-        });
-        session.add("pages", pages);
-        return session;
+    /** {@link Access} requires a header of a POST that other sites cannot send. */
+    @Override
+    public boolean passesToGateway(WebRequest head) {
+        return head.method().equals("POST") && refusal(head) == null;
+    }
+
+    private @Nullable WebResponse refusal(WebRequest request) {
+        return Access.refusal(request, services.settings(), member.cluster().members());
     }
 
     private JsonElement platform() {
         return PlatformView.of(services.framework(), services.plugins(), member.maintenance().storage());
     }
 
-    private JsonArray slowRequests() {
-        var list = new JsonArray();
-        services.slowRequests().forEach(slow -> {
-            var shown = new JsonObject();
-            shown.addProperty("start", slow.start().toEpochMilli());
-            shown.addProperty("millis", slow.duration().toMillis());
-            shown.addProperty("client", slow.client());
-            shown.addProperty("method", slow.method());
-            shown.addProperty("content", slow.content());
-            shown.addProperty("requestBytes", slow.requestBytes());
-            shown.addProperty("responseBytes", slow.responseBytes());
-            list.add(shown);
-        });
-        return list;
-    }
-
     @Override
     public void close() {
+        topics.forEach(Cancellable::cancel);
+        health.close();
         cluster.close();
         loop.close();
     }

@@ -2,8 +2,10 @@
 package org.kvorum.console;
 
 import java.util.List;
+import java.util.Optional;
 import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.osgi.framework.BundleContext;
@@ -15,6 +17,12 @@ interface ConsoleServices {
 
     /** Returns the current metrics of the member. Takes milliseconds. */
     MetricsSnapshot metrics();
+
+    /** Returns the page of the metrics, in the text format of Prometheus. Takes milliseconds. */
+    String metricsPage();
+
+    /** Returns the member's own channel to its services; empty while it serves no clients. */
+    Optional<RpcChannel> channel();
 
     /** Returns the last slow requests. */
     List<SlowRequest> slowRequests();

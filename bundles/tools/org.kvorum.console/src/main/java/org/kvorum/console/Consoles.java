@@ -15,8 +15,10 @@ import org.kvorum.api.member.FilterValue;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
+import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.api.web.WebPages;
@@ -103,6 +105,16 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
         @Override
         public MetricsSnapshot metrics() {
             return use(MetricsSource.class, MetricsSource::snapshot).orElse(new MetricsSnapshot("", List.of()));
+        }
+
+        @Override
+        public String metricsPage() {
+            return use(Exposition.class, pages -> pages.page(null).body().toStringUtf8()).orElse("");
+        }
+
+        @Override
+        public Optional<RpcChannel> channel() {
+            return use(RpcChannel.class, channel -> channel);
         }
 
         @Override

@@ -18,13 +18,16 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 
-/** The metrics of the last hours, in a ring of about 200 kB, so that no other program is needed to see them. */
+/** The metrics of the last hours, in a ring of about 250 kB, so that no other program is needed to see them. */
 final class History {
     static final Duration INTERVAL = Duration.ofSeconds(10);
     /** Four hours. */
     private static final int SAMPLES_MAX = 1440;
 
     private static final int TOP_MAX = 10;
+
+    /** Three decimal places. */
+    private static final double PRECISION = 1000;
 
     private final Supplier<MetricsSnapshot> metrics;
     private final Supplier<List<Usage>> usage;
@@ -37,15 +40,15 @@ final class History {
     private JsonObject top = new JsonObject();
     private List<Usage> lastUsage = List.of();
 
-    /** The values at one time, in the order of {@link Series#ALL}. */
+    /** The values at one time, in the order of {@link Series#ALL}; NaN where there is none. */
     private static final class Sample {
         private final long time;
-        private final float[] values = new float[Series.ALL.size()];
+        private final double[] values = new double[Series.ALL.size()];
 
         Sample(Readings before, Readings now) {
-            time = now.millis();
+            time = rounded(now.millis());
             for (int i = 0; i < values.length; i++) {
-                values[i] = (float) Series.ALL.get(i).reading().of(before, now);
+                values[i] = Series.ALL.get(i).reading().of(before, now);
             }
         }
     }
@@ -64,7 +67,7 @@ final class History {
         last = now;
         var usageBefore = lastUsage;
         lastUsage = usage.get();
-        if (before != null && now.millis() > before.millis()) {
+        if (before != null && isLater(now, before)) {
             samples.add(new Sample(before, now));
             if (samples.size() > SAMPLES_MAX) {
                 samples.remove();
@@ -73,7 +76,19 @@ final class History {
             top.add("prefixes", top(false, usageBefore, now.millis() - before.millis()));
             top.add("users", top(true, usageBefore, now.millis() - before.millis()));
         }
-        loop.schedule(INTERVAL, this::sample);
+        loop.schedule(Duration.ofMillis(rounded(now.millis()) - now.millis()).plus(INTERVAL), this::sample);
+    }
+
+    /** Returns the nearest multiple of the interval. All members take their samples then, so that they line up. */
+    private static long rounded(long millis) {
+        long interval = INTERVAL.toMillis();
+        return (millis + interval / 2) / interval * interval;
+    }
+
+    /** The clock may have been set back. */
+    private boolean isLater(Readings now, Readings before) {
+        var newest = samples.peekLast();
+        return now.millis() > before.millis() && (newest == null || rounded(now.millis()) > newest.time);
     }
 
     /** Returns the users or prefixes with the highest rates. */
@@ -111,7 +126,8 @@ final class History {
         for (int i = 0; i < Series.ALL.size(); i++) {
             var column = new JsonArray();
             for (var sample : newer) {
-                column.add(sample.values[i]);
+                double value = sample.values[i];
+                column.add(Double.isNaN(value) ? null : (Number) (Math.round(value * PRECISION) / PRECISION));
             }
             values.add(Series.ALL.get(i).label(), column);
         }

@@ -82,6 +82,10 @@ final class Refusal extends RuntimeException {
                 : Character.toUpperCase(text.charAt(0)) + text.substring(1) + (text.endsWith(".") ? "" : ".");
     }
 
+    int status() {
+        return status;
+    }
+
     /** Returns the answer for the page. */
     WebResponse response() {
         return WebResponse.text(status, getMessage() + "\n");

@@ -15,13 +15,25 @@ import org.kvorum.api.member.RequestException;
  *
  * @param path below {@code /console/}: {@code data/NAME} reads, {@code action/NAME} changes
  * @param access who may make it while authentication is on
- * @param forwards whether the parameter {@code member} names the member that carries it out; the answer must be an
- *     object then
+ * @param place the member that carries it out
  * @param admitsItself whether the handler passes {@link Member#admit}, with the keys that it uses; otherwise the request
  *     is admitted before the handler is called
  */
-record Route(String path, Access access, boolean forwards, boolean admitsItself, Handler handler) {
+record Route(String path, Access access, Place place, boolean admitsItself, Handler handler) {
     private static final String ACTION = "action/";
+
+    /** The member that carries out a request. */
+    enum Place {
+        /** The one that has received it. */
+        HERE,
+        /**
+         * The one in the parameter {@code member}, if there is one. Its data must be an object, and gets the field
+         * {@code answers}.
+         */
+        NAMED,
+        /** The leader. */
+        LEADER
+    }
 
     /** Answers a request. Called on event loops; must not block. */
     @FunctionalInterface
@@ -32,17 +44,22 @@ record Route(String path, Access access, boolean forwards, boolean admitsItself,
 
     /** Returns a route that this member answers. */
     static Route of(String path, Access access, Handler handler) {
-        return new Route(path, access, false, false, handler);
+        return new Route(path, access, Place.HERE, false, handler);
     }
 
     /** Returns a route that any member answers. */
     static Route ofMember(String path, Access access, Handler handler) {
-        return new Route(path, access, true, false, handler);
+        return new Route(path, access, Place.NAMED, false, handler);
+    }
+
+    /** Returns a route that the leader answers. */
+    static Route ofLeader(String path, Access access, Handler handler) {
+        return new Route(path, access, Place.LEADER, false, handler);
     }
 
     /** Returns a route whose handler passes the admission with the keys that it uses. */
     static Route ofKeys(String path, Access access, Handler handler) {
-        return new Route(path, access, false, true, handler);
+        return new Route(path, access, Place.HERE, true, handler);
     }
 
     /** Returns a handler that answers at once. */

@@ -5,14 +5,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RevisionTimes;
-import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
@@ -55,27 +53,23 @@ public final class InspectionService extends MemberService {
     private void inspect(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         var fault = member.fault();
-        var space = spaceFor(context.caller());
+        boolean root = member.users().auth().checkRoot(context.caller()) == null;
         // The raft loop of a member with a fault may never answer.
         CompletableFuture<Long> lastIndex = fault.isPresent()
                 ? CompletableFuture.completedFuture(0L)
                 : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);
-        Calls.answer(lastIndex, reply, index -> new Inspection(
-                        clock.instant(),
-                        member.joined().isDone(),
-                        fault,
-                        index,
-                        member.cluster().members(),
-                        repairs(),
-                        space,
-                        member.diagnostics().backup())
-                .encode());
-    }
-
-    /** Prefixes are parts of keys, which only root may see all of. */
-    private SpaceStatus spaceFor(Caller caller) {
-        var space = member.diagnostics().space();
-        return member.users().auth().checkRoot(caller) == null ? space : new SpaceStatus(space.forecasts(), List.of());
+        Calls.answer(lastIndex, reply, index -> {
+            var inspection = new Inspection(
+                    clock.instant(),
+                    member.joined().isDone(),
+                    fault,
+                    index,
+                    member.cluster().members(),
+                    repairs(),
+                    member.diagnostics().space(),
+                    member.diagnostics().backup());
+            return (root ? inspection : inspection.withoutPrefixes()).encode();
+        });
     }
 
     private Inspection.Repairs repairs() {

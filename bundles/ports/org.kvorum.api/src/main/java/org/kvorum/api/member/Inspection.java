@@ -65,6 +65,12 @@ public record Inspection(
      */
     public record Report(long memberId, RepairReport.State state, String detail) {}
 
+    /** Returns the same facts for a client that may not see all keys: prefixes are parts of keys. */
+    public Inspection withoutPrefixes() {
+        var unnamed = new SpaceStatus(space.forecasts(), List.of());
+        return new Inspection(time, joined, fault, lastIndex, members, repairs, unnamed, backup);
+    }
+
     /** Returns the response in the wire format of protobuf. */
     public Bytes encode() {
         return InspectionCodec.encode(this);
