@@ -11,8 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -23,8 +25,11 @@ import org.kvorum.http.call.CallHandler;
 import org.kvorum.http.call.Exchange;
 import org.kvorum.http.call.Request;
 
-/** A channel to the member's services without a socket, for other bundles. Its calls may do everything. Thread-safe. */
-final class LocalChannel implements RpcChannel, AutoCloseable {
+/**
+ * A channel to the member's services without a socket, for other bundles. Its calls may do everything, unless they are
+ * made for a caller. Thread-safe.
+ */
+final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
     private final CallHandler methods;
     private final Executor loop;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -42,7 +47,15 @@ final class LocalChannel implements RpcChannel, AutoCloseable {
 
     @Override
     public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
-        var call = new Call(method, metadata, responses);
+        return start(new Call(method, metadata, responses, null, Long.MAX_VALUE));
+    }
+
+    @Override
+    public RpcChannel of(Caller caller, long responseBytesMax) {
+        return (method, metadata, responses) -> start(new Call(method, metadata, responses, caller, responseBytesMax));
+    }
+
+    private RequestStream start(Call call) {
         calls.add(call);
         if (closed) {
             call.stop();
@@ -64,6 +77,8 @@ final class LocalChannel implements RpcChannel, AutoCloseable {
         private final String method;
         private final Map<String, String> metadata;
         private final ResponseStream responses;
+        private final @Nullable Caller caller;
+        private final long responseBytesMax;
 
         /** These belong to the loop. */
         private final Queue<Bytes> requests = new ArrayDeque<>();
@@ -72,10 +87,17 @@ final class LocalChannel implements RpcChannel, AutoCloseable {
         private int wanted;
         private boolean halfClosed;
 
-        Call(String method, Map<String, String> metadata, ResponseStream responses) {
+        Call(
+                String method,
+                Map<String, String> metadata,
+                ResponseStream responses,
+                @Nullable Caller caller,
+                long responseBytesMax) {
             this.method = method;
             this.metadata = metadata;
             this.responses = responses;
+            this.caller = caller;
+            this.responseBytesMax = responseBytesMax;
         }
 
         /** Makes a change, and then passes on the requests that the method has asked for. */
@@ -149,6 +171,16 @@ final class LocalChannel implements RpcChannel, AutoCloseable {
         @Override
         public boolean isInProcess() {
             return true;
+        }
+
+        @Override
+        public @Nullable Caller onBehalfOf() {
+            return caller;
+        }
+
+        @Override
+        public long responseBytesMax() {
+            return responseBytesMax;
         }
 
         @Override

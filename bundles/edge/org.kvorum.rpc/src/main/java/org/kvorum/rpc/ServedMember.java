@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
+import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.ClientEndpointReady;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.RpcService;
@@ -131,6 +132,7 @@ final class ServedMember implements AutoCloseable {
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));
             registrations.push(context.registerService(SlowRequests.class, opened.slowRequests(), properties));
             registrations.push(context.registerService(RpcChannel.class, opened.localChannel(), properties));
+            registrations.push(context.registerService(CallerChannels.class, opened.localChannel(), properties));
         } catch (UncheckedIOException | IllegalArgumentException e) {
             LOG.atError()
                     .addMarker(MarkerFactory.getMarker("fatal"))

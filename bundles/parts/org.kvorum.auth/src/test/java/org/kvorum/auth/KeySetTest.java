@@ -51,6 +51,9 @@ final class KeySetTest {
             assertThat(KeySet.of(granted).covers(asked))
                     .as("%s in %s", asked, granted)
                     .isEqualTo(expected);
+            var merged = KeySet.of(granted).ranges();
+            assertThat(merged.stream().anyMatch(range -> range.contains(asked.key())))
+                    .isEqualTo(granted.stream().anyMatch(range -> range.contains(asked.key())));
             covered += expected ? 1 : 0;
         }
         assertThat(covered).isBetween(1_000, 15_000);

@@ -37,6 +37,7 @@ final class Console implements WebPages, AutoCloseable {
     private final BackupView backups;
     private final Health health;
     private final Sessions sessions;
+    private final UndoAction undo;
     private final Router router;
     /** The answering of other members. */
     private final List<Cancellable> topics;
@@ -48,6 +49,7 @@ final class Console implements WebPages, AutoCloseable {
         this.cluster = new ClusterView(member, loop, environment.ticker());
         this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
         this.backups = new BackupView(member, services::settings, loop, environment.ticker());
+        this.undo = new UndoAction(member, environment, services, loop);
         var witness = new Witness(services, new Timeline(member, loop, environment), environment, loop);
         this.health = new Health(member, environment, witness);
         this.sessions = new Sessions(member, services);
@@ -77,6 +79,7 @@ final class Console implements WebPages, AutoCloseable {
                 Route.ofKeys("data/lease", USERS, query -> new LeaseList(member).one(query)),
                 Route.of("data/times", USERS, query -> new WriteTimes(member).list(query)),
                 Route.of("data/backups", ROOT, query -> backups.show()),
+                Route.ofKeys("action/undo", USERS, undo::answer),
                 Route.ofMember("data/platform", ROOT, query -> CompletableFuture.supplyAsync(this::platform, loop)),
                 Route.ofMember("data/settings", ROOT, atOnce(query -> SettingsTable.of(services.settings()))));
     }
@@ -118,6 +121,7 @@ final class Console implements WebPages, AutoCloseable {
         topics.forEach(Cancellable::cancel);
         health.close();
         cluster.close();
+        undo.close();
         loop.close();
     }
 }

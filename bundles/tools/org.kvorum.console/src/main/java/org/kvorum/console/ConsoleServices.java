@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
@@ -26,6 +27,9 @@ interface ConsoleServices {
 
     /** Returns the last slow requests. */
     List<SlowRequest> slowRequests();
+
+    /** Returns the channels to the member; empty while it serves no clients. */
+    Optional<CallerChannels> channels();
 
     /** Returns the framework. */
     BundleContext framework();

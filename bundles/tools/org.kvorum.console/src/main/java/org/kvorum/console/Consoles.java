@@ -15,6 +15,7 @@ import org.kvorum.api.member.FilterValue;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
@@ -120,6 +121,11 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
         @Override
         public List<SlowRequest> slowRequests() {
             return use(SlowRequests.class, SlowRequests::latest).orElse(List.of());
+        }
+
+        @Override
+        public Optional<CallerChannels> channels() {
+            return use(CallerChannels.class, channels -> channels);
         }
 
         @Override

@@ -3,6 +3,7 @@ package org.kvorum.http.call;
 
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
@@ -22,6 +23,16 @@ public interface Exchange {
 
     /** Returns whether the client is a part of the same process, which may do everything. */
     boolean isInProcess();
+
+    /** Returns the caller for which a part of the same process makes the call; {@code null} if there is none. */
+    default @Nullable Caller onBehalfOf() {
+        return null;
+    }
+
+    /** Returns the length of the longest message that a client in the same process accepts as one object. */
+    default long responseBytesMax() {
+        return Long.MAX_VALUE;
+    }
 
     /** Returns the address of the client; {@code null} if it is unknown, as for Unix domain sockets. */
     @Nullable

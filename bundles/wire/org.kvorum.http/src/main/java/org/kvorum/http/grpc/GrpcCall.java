@@ -39,6 +39,10 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     /** A call without a socket comes from a bundle in the same process; it may still present a token. */
     @Override
     public Caller caller() {
+        var represented = call.onBehalfOf();
+        if (represented != null) {
+            return represented.in(counted);
+        }
         var caller = identify();
         return (!call.isInProcess() || caller.kind() != Caller.Kind.UNKNOWN ? caller : Caller.process()).in(counted);
     }

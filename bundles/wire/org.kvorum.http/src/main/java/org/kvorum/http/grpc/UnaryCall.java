@@ -148,6 +148,14 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
 
     @Override
     public void stream(LongMessage response) {
+        if (call.responseBytesMax() < response.length()) {
+            response.release();
+            fail(new RpcException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "trying to send message larger than max (" + response.length() + " vs. " + call.responseBytesMax()
+                            + ")"));
+            return;
+        }
         if (call.isInProcess()) {
             // A client in the same process receives the message as one object.
             answer(response.gather());

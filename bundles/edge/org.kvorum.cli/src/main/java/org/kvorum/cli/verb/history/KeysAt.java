@@ -47,6 +47,11 @@ final class KeysAt implements Iterable<KeyValue> {
         return revision;
     }
 
+    /** Returns whether the last page has come from the backup. */
+    boolean isInBackup() {
+        return source == Source.BACKUP;
+    }
+
     /** Returns the limit for the page after one with so many pairs and bytes. */
     static long nextLimit(long pairs, long bytes) {
         long fitting = pairs * PAGE_BYTES / Math.max(1, bytes);

@@ -75,7 +75,15 @@ record Past(Call call, Span span) {
                 .setRangeEnd(span.end())
                 .setRevision(revision)
                 .setLimit(limit);
-        return call.client().askQuietly(Method.RANGE, RangeResponse.parser(), request.build());
+        try {
+            return call.client().askQuietly(Method.RANGE, RangeResponse.parser(), request.build());
+        } catch (KvorumException refusal) {
+            // The pairs may be much larger than those of the page before.
+            if (1 < limit && Verbs.isTooLarge(refusal)) {
+                return page(revision, from, limit / 2);
+            }
+            throw refusal;
+        }
     }
 
     /** Reads the pairs from a key on in the member's backup; empty if it has none. */

@@ -100,10 +100,9 @@ final class UndoReport {
         outcomes.merge(outcome, 1L, Long::sum);
         switch (outcome) {
             case DONE -> progress(bar);
-            case LEASE_ENDED -> line("skipped", step, "its lease has ended meanwhile");
-            case CONFLICT -> line("conflict", step, "somebody has changed it meanwhile");
-            case TOO_LARGE -> line("refused", step, "too large for the member's --max-request-bytes");
-            case DENIED -> line("refused", step, "permission denied, for it or for another key of its lease");
+            case LEASE_ENDED -> line("skipped", step, outcome.reason());
+            case CONFLICT -> line("conflict", step, outcome.reason());
+            case TOO_LARGE, DENIED -> line("refused", step, outcome.reason());
         }
     }
 

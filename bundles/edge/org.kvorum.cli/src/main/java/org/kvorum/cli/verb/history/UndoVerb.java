@@ -3,7 +3,6 @@ package org.kvorum.cli.verb.history;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -31,9 +30,6 @@ import org.kvorum.text.Moments;
 public final class UndoVerb {
     /** The exit code if some keys were not written. Like those of {@code doctor}, it is above the codes of errors. */
     private static final int INCOMPLETE = 10;
-
-    /** A time may come from a machine whose clock is so far ahead. */
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(5);
 
     private final Call call;
     private final Past past;
@@ -105,10 +101,7 @@ public final class UndoVerb {
         var now = call.execution().host().now();
         try {
             var time = Moments.parse(call.values().text("to"), now, ZoneId.systemDefault());
-            if (time.isAfter(now.plus(CLOCK_SKEW_MAX))) {
-                throw CommandFailure.badArguments(
-                        "--to: " + time + " is in the future; it is " + now + " now. Check the time zone");
-            }
+            UndoSteps.requirePast(time, now, "--to: ");
             return time;
         } catch (IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("--to: " + wrong.getMessage());
@@ -120,14 +113,10 @@ public final class UndoVerb {
         var times = past.times();
         var old = time.map(new TimeSearch(past, times, report::say)::keysAt)
                 .orElseGet(() -> past.at(revision, Source.EITHER));
-        // The first page may take minutes, in which a current revision would get old.
-        var oldPairs = old.iterator();
-        var current = past.at(past.currentRevision(), Source.HISTORY);
+        var way = UndoSteps.backTo(old, past, policy);
         var target = Texts.revision(old.revision(), times, time);
-        report.say("From revision " + current.revision() + " back to " + target + ":");
-        var steps = Differences.between(oldPairs, current.iterator())
-                .map(policy::stepFor)
-                .flatMap(Optional::stream);
+        report.say("From revision " + way.currentRevision() + " back to " + target + ":");
+        var steps = way.steps();
         if (call.values().is("dry-run")) {
             steps.forEach(report::planned);
             report.endOfPlan();
@@ -140,7 +129,7 @@ public final class UndoVerb {
             report.endOfPlan();
             if (0 < report.writes()) {
                 confirm();
-                write(plan, again + " --unchanged-since " + Math.min(policy.unchangedSince(), current.revision()));
+                write(plan, again + " --unchanged-since " + Math.min(policy.unchangedSince(), way.currentRevision()));
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CommandFailure(CommandFailure.IO, "cannot use a temporary file: " + e.getMessage());

@@ -8,7 +8,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Method;
 import org.kvorum.cli.command.Client;
 import org.kvorum.cli.verb.history.Step.Action;
@@ -35,15 +34,26 @@ final class UndoWriter {
     /** The ends of a step. */
     enum Outcome {
         /** The key is as it was. */
-        DONE,
+        DONE(""),
         /** Its lease has ended since it was shown. */
-        LEASE_ENDED,
+        LEASE_ENDED("its lease has ended meanwhile"),
         /** Somebody has changed it since it was shown. */
-        CONFLICT,
+        CONFLICT("somebody has changed it meanwhile"),
         /** The server refuses a request of its size. */
-        TOO_LARGE,
+        TOO_LARGE("too large for the member's --max-request-bytes"),
         /** The user may not write it with its lease. */
-        DENIED
+        DENIED("permission denied, for it or for another key of its lease");
+
+        private final String reason;
+
+        Outcome(String reason) {
+            this.reason = reason;
+        }
+
+        /** Returns why the key was not written, for people. */
+        String reason() {
+            return reason;
+        }
     }
 
     private final Client client;
@@ -161,8 +171,7 @@ final class UndoWriter {
     }
 
     private void refused(List<Step> steps, KvorumException refusal) {
-        boolean tooLarge = refusal.code() == ErrorCode.REQUEST_TOO_LARGE
-                || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
+        boolean tooLarge = Verbs.isTooLarge(refusal);
         // Without a lease, the reason is the prefix, and the other keys would fail too.
         boolean leaseDenied =
                 refusal.code() == ErrorCode.PERMISSION_DENIED && steps.stream().anyMatch(step -> step.lease() != 0);

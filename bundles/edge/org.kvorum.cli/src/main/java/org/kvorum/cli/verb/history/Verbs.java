@@ -2,6 +2,8 @@
 package org.kvorum.cli.verb.history;
 
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Client;
 import org.kvorum.cli.command.Verb;
@@ -19,6 +21,12 @@ final class Verbs {
                 throw Client.failure(CommandFailure.ERROR, "", refusal);
             }
         };
+    }
+
+    /** Returns whether a call was refused for the size of its request or of its response. */
+    static boolean isTooLarge(KvorumException refusal) {
+        return refusal.code() == ErrorCode.REQUEST_TOO_LARGE
+                || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
     }
 
     /** Returns a revision of the command line. A request would take 0 as the current one, so it is refused. */
