@@ -5,17 +5,18 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.env.Ticker;
+import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.Setting;
 import org.kvorum.config.FlagSyntax;
@@ -29,8 +30,7 @@ final class BackupView {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final Member member;
-    private final Supplier<MemberSettings> settings;
-    private final EventLoop loop;
+    private final Witness witness;
     private final Ticker ticker;
 
     /** The latest list, which may still be on its way. Guarded by this. */
@@ -43,10 +43,12 @@ final class BackupView {
      */
     private record Listing(List<Timeline> timelines, String unreadable, long arrivedNanos) {}
 
-    BackupView(Member member, Supplier<MemberSettings> settings, EventLoop loop, Ticker ticker) {
+    /** The member that writes the backup. Only it knows the lag exactly, and why writes fail. */
+    private record Writer(String name, BackupStatus status) {}
+
+    BackupView(Member member, Witness witness, Ticker ticker) {
         this.member = member;
-        this.settings = settings;
-        this.loop = loop;
+        this.witness = witness;
         this.ticker = ticker;
     }
 
@@ -54,11 +56,30 @@ final class BackupView {
     CompletableFuture<JsonObject> show() {
         var listing = listing().copy();
         var late = new Listing(List.of(), "The target has not been listed yet: it is slow, or a restore reads it.", 0);
-        var timeout = loop.schedule(PATIENCE, () -> listing.complete(late));
-        return listing.thenCombine(new WriteTimes(member).table(), (listed, times) -> {
+        var timeout = witness.loop().schedule(PATIENCE, () -> listing.complete(late));
+        var times = new WriteTimes(member).table();
+        var writer = writer();
+        return CompletableFuture.allOf(listing, times, writer).thenApply(all -> {
             timeout.cancel();
-            return answer(listed, times);
+            return answer(listing.join(), times.join(), writer.join());
         });
+    }
+
+    /** Finds the writer of this member's target; completes with none if no member that answers writes it. */
+    private CompletableFuture<Optional<Writer>> writer() {
+        var target = member.diagnostics().backup().target();
+        var members = target.isEmpty() ? List.<MemberInfo>of() : member.cluster().members();
+        var witnesses = new Witnesses(member, members, witness);
+        var writer = new CompletableFuture<Optional<Writer>>();
+        var questions = members.stream()
+                .map(info -> witnesses.inspect(info).thenAccept(told -> {
+                    if (told.backup().writing() && told.backup().target().equals(target)) {
+                        writer.complete(Optional.of(new Writer(Names.of(info), told.backup())));
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(questions).whenComplete((all, silent) -> writer.complete(Optional.empty()));
+        return writer;
     }
 
     private synchronized CompletableFuture<Listing> listing() {
@@ -78,17 +99,17 @@ final class BackupView {
         return Refusal.sentence(String.valueOf(Futures.unwrap(failure).getMessage()));
     }
 
-    private JsonObject answer(Listing listing, RevisionTimes times) {
-        var status = member.diagnostics().backup();
+    private JsonObject answer(Listing listing, RevisionTimes times, Optional<Writer> writer) {
+        var own = member.diagnostics().backup();
+        var status = writer.map(Writer::status).orElse(own);
         var answer = new JsonObject();
-        answer.addProperty("target", FlagSyntax.format(settings.get(), Setting.BACKUP_TO));
-        if (status.writing()) {
-            answer.addProperty("writer", settings.get().get(Setting.NAME));
-        }
+        answer.addProperty("target", FlagSyntax.format(witness.services().settings(), Setting.BACKUP_TO));
+        writer.ifPresent(found -> answer.addProperty("writer", found.name()));
         answer.addProperty("lagMillis", status.lag().toMillis());
         status.lastImage().ifPresent(time -> answer.addProperty("lastImage", time.toEpochMilli()));
         status.lastProof().ifPresent(time -> answer.addProperty("lastProof", time.toEpochMilli()));
-        answer.add("problems", sentences(status.problems()));
+        var problems = Stream.concat(status.problems().stream(), own.problems().stream());
+        answer.add("problems", sentences(problems.distinct().toList()));
         answer.add("history", history(times));
         var timelines = new JsonArray();
         listing.timelines().forEach(timeline -> timelines.add(timeline(timeline, status.timeline())));

@@ -48,10 +48,10 @@ final class Console implements WebPages, AutoCloseable {
         this.loop = environment.newEventLoop("console", failure -> LOG.error("the console failed", failure));
         this.cluster = new ClusterView(member, loop, environment.ticker());
         this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
-        this.backups = new BackupView(member, services::settings, loop, environment.ticker());
         this.undo = new UndoAction(member, environment, services, loop);
         var witness = new Witness(services, new Timeline(member, loop, environment), environment, loop);
         this.health = new Health(member, environment, witness);
+        this.backups = new BackupView(member, witness, environment.ticker());
         this.sessions = new Sessions(member, services);
         this.router = new Router(member, sessions, routes());
         this.topics = List.of(

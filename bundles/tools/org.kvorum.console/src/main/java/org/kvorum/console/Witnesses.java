@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Method;
@@ -43,6 +44,11 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
                 .map(info -> ask(endpoint(info), Witness.EVENTS)
                         .handle((json, failure) -> failure == null ? Event.parse(json) : List.<Event>of()))
                 .toList();
+    }
+
+    /** Returns what a member tells about itself. */
+    CompletableFuture<Inspection> inspect(MemberInfo info) {
+        return ask(endpoint(info), Method.INSPECT.path()).thenApply(text -> Inspection.decode(Base64Text.decode(text)));
     }
 
     @Override

@@ -479,6 +479,10 @@ final class ConsoleContentTest {
         assertThat(fields(backups, "target", "unreadable")).isEqualTo(target() + " -");
         assertThat(fields(backups.getAsJsonObject("history"), "firstRevision", "lastRevision"))
                 .isEqualTo(last + " " + last);
+        for (var member : cluster.members()) {
+            var asked = ConsoleUser.login(member.clientUrl(), "root");
+            await("the writer", () -> Optional.of(asked.ask("data/backups")).filter(state -> state.has("writer")));
+        }
         var output = Utl.run(Map.of(), List.of("backup", "list", "--from", target(), "-w", "json"));
         var listed = JsonParser.parseString(output.success()).getAsJsonArray();
         var shown = objects(backups, "timelines");
