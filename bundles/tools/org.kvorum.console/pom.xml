@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.config</artifactId>
     </dependency>
     <dependency>

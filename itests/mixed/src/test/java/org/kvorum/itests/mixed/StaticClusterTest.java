@@ -11,6 +11,10 @@ import io.etcd.jetcd.options.LeaseOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchResponse;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +49,7 @@ class StaticClusterTest {
                 }
             }
             checkLeaseRunsOut(cluster);
+            checkConsole(cluster.first(Kind.KVORUM));
             cluster.checkEqual();
             for (var member : cluster.members()) {
                 member.terminate();
@@ -60,6 +65,17 @@ class StaticClusterTest {
             cluster.checkEqual();
             cluster.awaitClusterVersion(cluster.members().get(0).kind().release());
         }
+    }
+
+    /** The console cannot examine an etcd, and must not hold that against it. */
+    private static void checkConsole(MixedMember member) {
+        var http = HttpClient.newHttpClient();
+        var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/console/data/health")).build();
+        var health = Waiting.until(
+                "the console counts on all members",
+                () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(),
+                body -> body.contains("\"failuresTolerated\":1"));
+        assertThat(health).contains("it is an etcd").doesNotContain("does not answer");
     }
 
     private static void checkMembersAndVersions(MixedCluster cluster) throws Exception {

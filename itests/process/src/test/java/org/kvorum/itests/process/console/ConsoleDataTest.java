@@ -50,7 +50,7 @@ final class ConsoleDataTest {
 
             send(url + "/v3/auth/user/changepw", root, "{\"name\":\"root\",\"password\":\"new\"}");
             for (var data : List.of("keys", "locks", "history", "cluster", "slow", "settings")) {
-                assertThat(send(url + "/console/data/" + data, root, "")).contains("revision of auth store is old");
+                assertThat(send(url + "/console/data/" + data, root, "")).contains("Log in again");
             }
             assertThat(send(url + "/v3/maintenance/snapshot", root, "{}")).contains("revision of auth store is old");
         }
