@@ -45,7 +45,7 @@ record Forwarding(Member member) {
     private static Refusal silence(String name, @Nullable Throwable failure) {
         if (failure == null) {
             return new Refusal(
-                    Refusal.CONFLICT, "Member " + name + " is an etcd, or has no console. Use kvorumctl for it.");
+                    Refusal.CONFLICT, "Member " + name + " is an etcd, or its console has not started. Use kvorumctl for it.");
         }
         var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
         return switch (error) {

@@ -21,7 +21,7 @@ public record Facts(
         Map<Long, Long> earlierCommits,
         Map<Long, KvHash.Value> hashes) {
     /** The failure of an endpoint that an observer inside the cluster has no way to ask. It says nothing against it. */
-    public static final String NOT_ASKED = "it is an etcd, or has no console";
+    public static final String NOT_ASKED = "it is an etcd, or its console has not started";
 
     /** Copies the collections. */
     public Facts {
