@@ -31,11 +31,7 @@ final class SettingsDump {
 
     private static Object value(MemberSettings settings, Setting<?> setting) {
         return switch (setting.type()) {
-            case BOOL, INT, UINT, UINT32 -> settings.get(setting);
-            case LIST, URLS, ORIGINS -> {
-                var text = FlagSyntax.format(settings, setting);
-                yield text.isEmpty() ? List.of() : List.of(text.split(",", -1));
-            }
+            case BOOL, INT, UINT, UINT32, LIST, URLS, ORIGINS -> settings.get(setting);
             case TEXT, LEVEL, V2_STAGE, DURATION, GATES -> FlagSyntax.format(settings, setting);
         };
     }
