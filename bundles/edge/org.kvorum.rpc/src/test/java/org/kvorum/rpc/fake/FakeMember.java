@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.fake;
 
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.env.Cancellable;
+import java.time.Duration;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -576,6 +579,16 @@ public final class FakeMember
             others.put(id, updated);
             return updated;
         });
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Cancellable answer(String topic, Function<String, CompletionStage<String>> handler) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
