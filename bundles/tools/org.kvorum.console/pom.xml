@@ -16,11 +16,97 @@
   <description>The console in the browser</description>
 
   <properties>
-    <lit.version>3.3.1</lit.version>
+    <cluster.break.version>1.0.2</cluster.break.version>
+    <codemirror.commands.version>6.10.3</codemirror.commands.version>
+    <codemirror.json.version>6.0.2</codemirror.json.version>
+    <codemirror.language.version>6.12.3</codemirror.language.version>
+    <codemirror.state.version>6.6.0</codemirror.state.version>
+    <codemirror.view.version>6.41.0</codemirror.view.version>
+    <codemirror.yaml.version>6.1.3</codemirror.yaml.version>
+    <crelt.version>1.0.6</crelt.version>
+    <diff.version>5.1.0</diff.version>
+    <inter.version>5.2.5</inter.version>
+    <keyname.version>2.2.8</keyname.version>
+    <kubernetes.client.version>27.0.1</kubernetes.client.version>
+    <lezer.common.version>1.5.1</lezer.common.version>
+    <lezer.highlight.version>1.2.3</lezer.highlight.version>
+    <lezer.json.version>1.0.3</lezer.json.version>
+    <lezer.lr.version>1.4.8</lezer.lr.version>
+    <lezer.yaml.version>1.0.4</lezer.yaml.version>
     <lit.element.version>4.2.1</lit.element.version>
     <lit.reactive.version>2.1.1</lit.reactive.version>
+    <lit.version>3.3.1</lit.version>
+    <lucide.version>0.468.0</lucide.version>
+    <style.mod.version>4.1.3</style.mod.version>
     <uplot.version>1.6.30</uplot.version>
+    <yaml.version>2.9.0</yaml.version>
   </properties>
+
+  <!-- The parts of CodeMirror ask for ranges of versions of each other; these are the ones that the bundle has. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>language</artifactId>
+        <version>${codemirror.language.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>state</artifactId>
+        <version>${codemirror.state.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.codemirror</groupId>
+        <artifactId>view</artifactId>
+        <version>${codemirror.view.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>common</artifactId>
+        <version>${lezer.common.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>highlight</artifactId>
+        <version>${lezer.highlight.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>json</artifactId>
+        <version>${lezer.json.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>lr</artifactId>
+        <version>${lezer.lr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.lezer</groupId>
+        <artifactId>yaml</artifactId>
+        <version>${lezer.yaml.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm.at.marijn</groupId>
+        <artifactId>find-cluster-break</artifactId>
+        <version>${cluster.break.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>crelt</artifactId>
+        <version>${crelt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>style-mod</artifactId>
+        <version>${style.mod.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>w3c-keyname</artifactId>
+        <version>${keyname.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -109,6 +195,61 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>commands</artifactId>
+      <version>${codemirror.commands.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>lang-json</artifactId>
+      <version>${codemirror.json.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.codemirror</groupId>
+      <artifactId>lang-yaml</artifactId>
+      <version>${codemirror.yaml.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.mvnpm.at.codemirror</groupId>
+          <artifactId>autocomplete</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>diff</artifactId>
+      <version>${diff.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm</groupId>
+      <artifactId>yaml</artifactId>
+      <version>${yaml.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>lucide-static</artifactId>
+      <version>${lucide.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mvnpm.at.fontsource</groupId>
+      <artifactId>inter</artifactId>
+      <version>${inter.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- only for the descriptors in it -->
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java-proto</artifactId>
+      <version>${kubernetes.client.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -121,5 +262,31 @@
         <filtering>true</filtering>
       </resource>
     </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>descriptors</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>src/build/KubernetesDescriptors.java</argument>
+                <argument>${project.build.outputDirectory}/org/kvorum/console/web/kubernetes.json</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

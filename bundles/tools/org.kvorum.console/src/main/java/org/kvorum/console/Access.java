@@ -15,7 +15,8 @@ import org.kvorum.bytes.Bytes;
 final class Access {
     /** Nothing is loaded from other hosts, and no other page can show the console in a frame. */
     private static final String POLICY = "default-src 'none'; script-src 'self' HASH; style-src 'self';"
-            + " connect-src 'self'; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+            + " connect-src 'self'; img-src 'self' data:; font-src 'self'; base-uri 'none'; form-action 'none';"
+            + " frame-ancestors 'none'";
 
     /** The headers that reverse proxies add. A proxy on this machine would make all browsers look local. */
     private static final List<String> PROXY_HEADERS = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");

@@ -25,7 +25,9 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own
- * jars; an import map tells the browser where they are.
+ * jars; an import map tells the browser where the modules are, and icons and fonts have fixed addresses.
+ *
+ * <p>Thread-safe. The first request for a large library takes some 50 ms, so no thread of the network should make it.
  */
 final class Assets {
     private static final Pattern NAME = Pattern.compile("/[A-Za-z0-9@._/-]*");
@@ -37,33 +39,41 @@ final class Assets {
             "html", "text/html; charset=utf-8",
             "js", "text/javascript; charset=utf-8",
             "css", "text/css; charset=utf-8",
-            "svg", "image/svg+xml");
+            "json", "application/json",
+            "svg", "image/svg+xml",
+            "woff2", "font/woff2");
 
     private final Map<String, Asset> known = new ConcurrentHashMap<>();
+    private final Properties libraries = libraries();
     private final String importMap;
     private final String importMapHash;
 
     private record Asset(String tag, String type, Bytes compressed) {}
 
     Assets() {
-        this.importMap = importMap();
+        this.importMap = importMap(libraries);
         this.importMapHash = "'sha256-" + base64Hash(importMap.getBytes(StandardCharsets.UTF_8)) + "'";
     }
 
-    /** Reads the versions of the libraries, which are a part of their paths. */
-    private static String importMap() {
-        var versions = new Properties();
+    private static Properties libraries() {
+        var libraries = new Properties();
         try (var file = Assets.class.getResourceAsStream("libraries.properties")) {
             if (file == null) {
                 throw new IllegalStateException("libraries.properties is missing in the bundle");
             }
-            versions.load(file);
+            libraries.load(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return libraries;
+    }
+
+    private static String importMap(Properties libraries) {
         var imports = new JsonObject();
-        for (var name : new TreeSet<>(versions.stringPropertyNames())) {
-            imports.addProperty(name, Console.PATH + LIBRARIES + versions.getProperty(name));
+        for (var name : new TreeSet<>(libraries.stringPropertyNames())) {
+            if (!name.startsWith("/")) {
+                imports.addProperty(name, Console.PATH + LIBRARIES + libraries.getProperty(name));
+            }
         }
         return "{\"imports\":" + imports + "}";
     }
@@ -78,6 +88,10 @@ final class Assets {
         }
         var headers = new HashMap<>(Access.headers(importMapHash));
         headers.put("ETag", file.tag());
+        if (path.startsWith(LIBRARIES)) {
+            // The version is a part of the path.
+            headers.put("Cache-Control", "max-age=31536000, immutable");
+        }
         if (request.header("If-None-Match").orElse("").contains(file.tag())) {
             return new WebResponse(304, "", headers, Bytes.EMPTY);
         }
@@ -107,11 +121,19 @@ final class Assets {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    private static Optional<byte[]> content(String name) {
-        if (!name.startsWith(LIBRARIES)) {
-            return bytes("org/kvorum/console/web" + name);
+    private Optional<byte[]> content(String name) {
+        if (name.startsWith(LIBRARIES)) {
+            return library(name.substring(LIBRARIES.length()));
         }
-        var file = name.substring(LIBRARIES.length());
+        for (var address : libraries.stringPropertyNames()) {
+            if (name.startsWith(address)) {
+                return library(libraries.getProperty(address) + name.substring(address.length()));
+            }
+        }
+        return bytes("org/kvorum/console/web" + name);
+    }
+
+    private static Optional<byte[]> library(String file) {
         return bytes(ROOTS[0] + file).or(() -> bytes(ROOTS[1] + file));
     }
 

@@ -98,8 +98,9 @@ final class Console implements WebPages, AutoCloseable {
         if (path.startsWith("/data/") || path.startsWith("/action/")) {
             return router.answer(path.substring(1), request);
         }
-        return CompletableFuture.completedFuture(
-                request.method().equals("GET") ? assets.answer(path, request) : WebResponse.text(405, "Use GET.\n"));
+        return request.method().equals("GET")
+                ? CompletableFuture.supplyAsync(() -> assets.answer(path, request), loop)
+                : CompletableFuture.completedFuture(WebResponse.text(405, "Use GET.\n"));
     }
 
     /** {@link Access} requires a header of a POST that other sites cannot send. */
