@@ -1,183 +1,217 @@
 // SPDX-License-Identifier: Apache-2.0
-// Ways to read a value: as text, JSON, fields of protobuf, an object of Kubernetes, or bytes.
-import {show} from './api.js';
+// Finds out what a value is, and gives the ways to read it. Nothing that a value contains is trusted.
+import {exactly, indented, structure} from './json.js';
+import {fields, guess, outline, part, text} from './protobuf.js';
 
-const KUBERNETES = [0x6b, 0x38, 0x73, 0];
-const DEPTH_MAX = 12;
+const UNPACKED_MIB_MAX = 8;
+const PREVIEW_LENGTH = 120;
+/** Longer texts are not tried as YAML: its parser is slow. */
+const YAML_LENGTH_MAX = 256 * 1024;
 
-function text(bytes) {
-  try {
-    const decoded = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes);
-    return /[\u0000-\u0008\u000e-\u001f]/.test(decoded) ? null : decoded;
-  } catch {
-    return null;
+const KUBERNETES = 'k8s\0';
+const GZIP = 'Compressed (gzip)';
+const SIGNATURES = [
+  ['\x1f\x8b\x08', GZIP],
+  ['\x28\xb5\x2f\xfd', 'Compressed (zstd)'],
+  ['\xd9\xd9\xf7', 'CBOR'],
+];
+
+const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY/;
+/** A Secret in a text that is not one whole object: a manifest in YAML, a list, or damaged JSON. */
+const SECRET_IN_TEXT = /\bkind"?: ?["']?Secret\b/;
+
+/** The field numbers that lead to the state of an object. With them, a preview needs no descriptors. */
+const STATES = new Map([
+  ['Event', [3]], // reason
+  ['Lease', [2, 1]], // spec.holderIdentity
+  ['Namespace', [3, 1]], // status.phase, as the next ones
+  ['PersistentVolume', [3, 1]],
+  ['PersistentVolumeClaim', [3, 1]],
+  ['Pod', [3, 1]],
+]);
+
+const lenient = new TextDecoder();
+const loosely = bytes => lenient.decode(bytes);
+const begins = (bytes, start) => [...start].every((character, at) => bytes[at] === character.charCodeAt(0));
+const view = (name, text, language = 'text', editable = false) => ({name, text, language, editable});
+const isName = (...names) => names.every(name => typeof name === 'string' && /^[\w./-]{1,253}$/.test(name));
+
+/** Returns what a value is if its first bytes tell that it is not readable as it is, else undefined. */
+function wrapping(bytes) {
+  if (begins(bytes, 'k8s:enc:')) {
+    const [, provider, key] = /^k8s:enc:(\w+):v\d+:([^:\p{C}]+):/u.exec(loosely(bytes.subarray(0, 300))) ?? [];
+    const how = provider ? ` (${provider}, ${provider === 'kms' ? 'provider' : 'key'} ${key})` : '';
+    return `Encrypted by Kubernetes${how}`;
   }
+  return SIGNATURES.find(([start]) => begins(bytes, start))?.[1];
 }
 
-/** Returns the fields of a message as [number, type, value], or null if the bytes are not one. */
-function fields(bytes) {
-  const found = [];
-  let at = 0;
-  const varint = () => {
-    let value = 0n;
-    for (let shift = 0n; at < bytes.length && shift < 70n; shift += 7n) {
-      const byte = bytes[at++];
-      value |= BigInt(byte & 127) << shift;
-      if (byte < 128) {
-        return value;
-      }
-    }
-    return null;
-  };
-  while (at < bytes.length) {
-    const tag = varint();
-    if (tag === null || tag >> 3n === 0n || tag > 0xffffffffn) {
-      return null;
-    }
-    const type = Number(tag & 7n);
-    let value;
-    if (type === 0) {
-      value = varint();
-    } else if (type === 1 || type === 5 || type === 2) {
-      const length = type === 1 ? 8n : type === 5 ? 4n : varint();
-      if (length === null || length > BigInt(bytes.length - at)) {
-        return null;
-      }
-      value = bytes.subarray(at, at + Number(length));
-      at += Number(length);
-    } else {
-      return null;
-    }
-    if (value === null) {
-      return null;
-    }
-    found.push([Number(tag >> 3n), type, value]);
+/** Returns the type of an object of Kubernetes, with its `message` if it is protobuf, else its `json`; or null. */
+function kubernetesObject(bytes, json) {
+  if (begins(bytes, KUBERNETES)) {
+    const envelope = bytes.subarray(KUBERNETES.length);
+    const [apiVersion, kind] = [1, 2].map(number => loosely(part(envelope, 1, number)));
+    return isName(apiVersion, kind) ? {apiVersion, kind, message: part(envelope, 2)} : null;
   }
-  return found;
+  return isName(json?.apiVersion, json?.kind) && json.metadata?.name
+    ? {apiVersion: json.apiVersion, kind: json.kind, json}
+    : null;
 }
 
-const little = bytes => bytes.reduceRight((sum, byte) => sum * 256n + BigInt(byte), 0n);
-
-/** Writes the fields of a message, each in a line, with messages inside of it further to the right. */
-function outline(message, indent = '') {
-  return message
-    .map(([number, type, value]) => {
-      if (type === 0) {
-        return `${indent}${number}: ${value}`;
-      }
-      if (type !== 2) {
-        return `${indent}${number}: ${little(value)}`;
-      }
-      const words = text(value);
-      if (words !== null && (words === '' || /[A-Za-z0-9]/.test(words[0]) || words.length > 3)) {
-        return `${indent}${number}: ${JSON.stringify(words)}`;
-      }
-      const inside = indent.length < 2 * DEPTH_MAX ? fields(value) : null;
-      return inside?.length
-        ? `${indent}${number} {\n${outline(inside, `${indent}  `)}\n${indent}}`
-        : `${indent}${number}: "${show(value)}"`;
-    })
-    .join('\n');
-}
-
-/** Returns an object of Kubernetes: an envelope with its type, and the object as a message. */
-function kubernetes(bytes) {
-  if (!KUBERNETES.every((byte, index) => bytes[index] === byte)) {
-    return null;
-  }
-  const envelope = fields(bytes.subarray(KUBERNETES.length));
-  const part = (message, wanted) => message?.find(([number]) => number === wanted)?.[2] ?? new Uint8Array();
-  const type = fields(part(envelope, 1));
-  const object = fields(part(envelope, 2));
-  return object && `# ${show(part(type, 1))} ${show(part(type, 2))}\n${outline(object)}`;
-}
-
-function json(bytes) {
+/** Returns what both the views and the preview need to know. It takes time in proportion to the length. */
+function examine(bytes, key) {
   const words = text(bytes);
-  if (!words || !/^\s*[[{]/.test(words)) {
-    return null;
-  }
-  try {
-    JSON.parse(words);
-  } catch {
-    return null;
-  }
-  return indent(words);
+  const json = words === null ? null : structure(words);
+  const object = kubernetesObject(bytes, json);
+  const content = words ?? loosely(bytes);
+  const secret =
+    PRIVATE_KEY.test(content) ||
+    (object
+      ? object.kind === 'Secret'
+      : bytes.length > 0 && (loosely(key).includes('/secrets/') || SECRET_IN_TEXT.test(content)));
+  return {words, json, object, secret, wrapped: wrapping(bytes)};
 }
 
-/** Writes each element of a JSON text in a line. Numbers stay as they are: JavaScript would round long ones. */
-function indent(json) {
-  let depth = 0;
-  const line = () => `\n${'  '.repeat(depth)}`;
-  return json
-    .match(/"(?:[^"\\]|\\.)*"|[[\]{}:,]|[^\s[\]{}:,"]+/g)
-    .map((token, at, all) => {
-      if (token === '{' || token === '[') {
-        depth++;
-        return all[at + 1] === '}' || all[at + 1] === ']' ? token : token + line();
-      }
-      if (token === '}' || token === ']') {
-        depth--;
-        return all[at - 1] === '{' || all[at - 1] === '[' ? token : line() + token;
-      }
-      return token === ',' ? token + line() : token === ':' ? ': ' : token;
-    })
-    .join('');
+const isMessage = (bytes, words) => (words === null || bytes[0] < 32) && fields(bytes) !== null;
+
+async function isYaml(words) {
+  if (words.length > YAML_LENGTH_MAX || !/^(?:---|- |[\w"'./-]+:(?: |\r?$))/m.test(words) || !/\n./.test(words)) {
+    return false;
+  }
+  const {isCollection, parseAllDocuments} = await import('yaml');
+  try {
+    const documents = parseAllDocuments(words, {uniqueKeys: false, prettyErrors: false});
+    return documents.every(one => !one.errors.length) && documents.some(one => isCollection(one.contents));
+  } catch {
+    return false; // nested too deeply
+  }
 }
 
 function hex(bytes) {
+  const digits = Array.from({length: 256}, (_, byte) => byte.toString(16).padStart(2, '0'));
   const lines = [];
-  for (let at = 0; at < Math.min(bytes.length, 65536); at += 16) {
-    const line = [...bytes.subarray(at, at + 16)];
-    const digits = line.map(byte => byte.toString(16).padStart(2, '0')).join(' ');
-    const letters = line.map(byte => (byte > 31 && byte < 127 ? String.fromCharCode(byte) : '.')).join('');
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${digits.padEnd(48)} ${letters}`);
+  for (let at = 0; at < bytes.length; at += 16) {
+    const line = Array.from(bytes.subarray(at, at + 16));
+    const letters = String.fromCharCode(...line.map(byte => (byte > 31 && byte < 127 ? byte : 0x2e)));
+    lines.push(`${at.toString(16).padStart(6, '0')}  ${line.map(byte => digits[byte]).join(' ').padEnd(48)} ${letters}`);
   }
   return lines.join('\n');
 }
 
-/** Returns all ways to show a value, the best one first: pairs of a name and a text. */
-export function views(bytes) {
-  const words = text(bytes);
-  // the first byte of a message is a control character, unless it begins with a high field number
-  const message = bytes.length && (words === null || bytes[0] < 32) ? fields(bytes) : null;
-  return [
-    ['Kubernetes', kubernetes(bytes)],
-    ['JSON', json(bytes)],
-    ['Protobuf', message && outline(message)],
-    ['Text', words],
-    ['Hex', hex(bytes)],
-  ].filter(([, shown]) => shown !== null);
+/** The text is five times as long as the value and seldom wanted, so it is written at its first use. */
+function hexView(bytes) {
+  let written;
+  return {
+    ...view('Hex'),
+    get text() {
+      return (written ??= hex(bytes));
+    },
+  };
 }
 
-/** Returns the beginning of a value in one line. */
-export function preview(bytes, length = 200) {
-  const start = bytes.subarray(0, 4 * length);
-  const words = text(start) ?? show(start);
-  return words.length > length || bytes.length > start.length ? `${words.slice(0, length)}…` : words;
+async function kubernetesViews({apiVersion, kind, message}, words) {
+  const {decode, toYaml} = await import('./kubernetes.js');
+  const object = message ? await decode(apiVersion, kind, message) : exactly(words);
+  const [short, whole] = object ? toYaml(object) : [];
+  return [short && view('YAML', short, 'yaml'), whole && view('With managedFields', whole, 'yaml')];
 }
 
-/** Compares two texts by lines. Returns rows with the old and the new line; null where there is none. */
-export function differences(before, after) {
-  const old = before.split('\n').slice(0, 1500);
-  const now = after.split('\n').slice(0, 1500);
-  const common = Array.from({length: old.length + 1}, () => new Uint16Array(now.length + 1));
-  for (let i = old.length - 1; i >= 0; i--) {
-    for (let j = now.length - 1; j >= 0; j--) {
-      common[i][j] = old[i] === now[j] ? common[i + 1][j + 1] + 1 : Math.max(common[i + 1][j], common[i][j + 1]);
-    }
+/** Returns the kind and the views of a value, without unpacking it. */
+async function describe(bytes, {words, json, object, wrapped}) {
+  const described = (kind, ...views) => ({kind, views: [...views, bytes.length && hexView(bytes)].filter(Boolean)});
+  const exact = (name, language) => words !== null && view(name, words, language, true);
+  if (wrapped) {
+    return described(wrapped);
   }
-  const rows = [];
-  let i = 0;
-  let j = 0;
-  while (i < old.length || j < now.length) {
-    if (i < old.length && j < now.length && old[i] === now[j]) {
-      rows.push([old[i++], now[j++]]);
-    } else if (j === now.length || (i < old.length && common[i + 1][j] >= common[i][j + 1])) {
-      rows.push([old[i++], null]);
-    } else {
-      rows.push([null, now[j++]]);
-    }
+  const pretty = json && indented(words);
+  const asJson = json ? [pretty && view('JSON', pretty, 'json'), exact('Text', 'json')] : [];
+  if (object) {
+    const kind = `Kubernetes ${object.apiVersion} ${object.kind}`;
+    return described(kind, ...(await kubernetesViews(object, words)), ...asJson);
   }
-  return rows;
+  if (json) {
+    return described('JSON', ...asJson);
+  }
+  if (isMessage(bytes, words)) {
+    return described('Protobuf', view('Protobuf', outline(guess(bytes))), exact('Text'));
+  }
+  if (words === null) {
+    return described('Binary');
+  }
+  return (await isYaml(words))
+    ? described('YAML', exact('YAML', 'yaml'))
+    : described(words ? 'Text' : 'Empty', exact('Text'));
+}
+
+/** Unpacks gzip. Returns {content}, or {problem} with a sentence. */
+async function unpack(bytes) {
+  const reader = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')).getReader();
+  const chunks = [];
+  let length = 0;
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) {
+      length += next.value.length;
+      if (length > UNPACKED_MIB_MAX * 2 ** 20) {
+        await reader.cancel();
+        return {problem: `The content is not shown: it has more than ${UNPACKED_MIB_MAX} MiB.`};
+      }
+      chunks.push(next.value);
+    }
+  } catch {
+    return {problem: 'The content is not shown: the compressed data is damaged.'};
+  }
+  return {content: new Uint8Array(await new Blob(chunks).arrayBuffer())};
+}
+
+/**
+ * Returns {kind, secret, views} for the value of a key. A view is {name, text, language, editable}, and the best is the
+ * first. Only a view with the exact content is editable. Fails only if a library cannot be loaded.
+ */
+export async function views(bytes, key) {
+  const facts = examine(bytes, key);
+  const outer = {...(await describe(bytes, facts)), secret: facts.secret};
+  if (facts.wrapped !== GZIP) {
+    return outer;
+  }
+  const {content, problem} = await unpack(bytes);
+  if (problem) {
+    return {...outer, views: [...outer.views, view('Unpacked', problem)]};
+  }
+  const innerFacts = examine(content, key);
+  const inner = await describe(content, innerFacts);
+  inner.views.forEach(one => Object.assign(one, {name: `${one.name}, unpacked`, editable: false}));
+  return {kind: GZIP, secret: facts.secret || innerFacts.secret, views: [...inner.views, ...outer.views]};
+}
+
+function summary({kind, message, json}, secret) {
+  const name = message ? loosely(part(message, 1, 1)) : json.metadata.name;
+  const path = STATES.get(kind);
+  const state = message ? path && loosely(part(message, ...path)) : (json.status?.phase ?? json.spec?.holderIdentity);
+  const known = value => value && typeof value === 'string';
+  return `${kind}${known(name) ? ` ${name}` : ''}${known(state) && !secret ? ` · ${state}` : ''}`;
+}
+
+function oneLine(words) {
+  const line = words.slice(0, 10 * PREVIEW_LENGTH).replace(/[\s\p{Cc}]+/gu, ' ').trim();
+  const letters = [...line];
+  const cut = letters.length > PREVIEW_LENGTH || words.length > 10 * PREVIEW_LENGTH;
+  return cut ? `${letters.slice(0, PREVIEW_LENGTH).join('')}…` : line;
+}
+
+/** Returns one short line about a value, and never the content of a secret. It loads nothing, and does not fail. */
+export async function preview(bytes, key) {
+  const {words, object, secret, wrapped} = examine(bytes, key);
+  if (wrapped) {
+    return wrapped;
+  }
+  if (object) {
+    return oneLine(summary(object, secret));
+  }
+  if (secret) {
+    return 'Secret (hidden)';
+  }
+  if (isMessage(bytes, words)) {
+    return 'Protobuf';
+  }
+  return words === null ? 'Binary' : oneLine(words) || (words ? 'White space' : 'Empty');
 }
