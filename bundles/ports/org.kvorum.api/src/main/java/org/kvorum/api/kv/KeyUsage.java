@@ -5,6 +5,6 @@ package org.kvorum.api.kv;
  * The existing keys of an interval.
  *
  * @param keys their number
- * @param bytes the size of the keys and their values, without older revisions
+ * @param bytes the size of the keys, and of their values and leases as they are encoded; without older revisions
  */
 public record KeyUsage(long keys, long bytes) {}

@@ -68,15 +68,18 @@ final class ConsoleContentTest {
     void start(@TempDir Path folder) throws Exception {
         directory = folder;
         Files.createDirectories(folder.resolve("backup"));
-        cluster = KvorumCluster.start(
+        cluster = KvorumCluster.prepare(
                 folder,
                 2,
                 "--bcrypt-cost=4",
                 "--auth-token-ttl=3000",
                 "--backup-to=" + target(),
                 "--plugins-dir=" + Files.createDirectories(folder.resolve("plugins")));
-        var leader = cluster.awaitLeader();
-        follower = cluster.anyBut(leader);
+        var options = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
+        cluster.members().forEach(member -> member.process().setVariables(options));
+        cluster.startAll();
+        cluster.awaitHealthy();
+        follower = cluster.anyBut(cluster.awaitLeader());
         var auth = follower.client().getAuthClient();
         for (var name : List.of(bytes("root"), bytes("eve"))) {
             get(auth.userAdd(name, name));
@@ -173,8 +176,9 @@ final class ConsoleContentTest {
         putAll(Stream.of("tree/a/", "tree/a/x", "tree/a/y/z", "tree/b/"), 0);
         putAll(IntStream.range(100, 350).mapToObj(i -> "tree/c" + i), 0);
         var pairs = pairs("tree/");
+        // A short value is stored behind a tag and a length.
         long bytes = pairs.stream()
-                .mapToLong(pair -> pair.getKey().size() + pair.getValue().size())
+                .mapToLong(pair -> pair.getKey().size() + 2L + pair.getValue().size())
                 .sum();
 
         var page = root.ask("data/keys?prefix=" + encoded("tree/"));
@@ -309,9 +313,9 @@ final class ConsoleContentTest {
                 .map(row -> fields(row, "id"))
                 .isEqualTo(ids.stream().sorted().map(Long::toHexString).toList());
         assertThat(fields(root.ask("data/leases"), "total", "partly")).isEqualTo("121 false");
-        var last = listed.get(120);
-        assertThat(fields(last, "ttl", "keys", "firstKey")).isEqualTo("3000 250 " + encoded("lease/100"));
-        assertThat(last.get("remaining").getAsLong()).isBetween(remaining(lease), before);
+        var aged = listed.get(ids.stream().sorted().toList().indexOf(lease));
+        assertThat(fields(aged, "ttl", "keys", "firstKey")).isEqualTo("3000 250 " + encoded("lease/100"));
+        assertThat(aged.get("remaining").getAsLong()).isBetween(remaining(lease), before);
         assertThat(fields(one, "exists", "ttl", "count", "partly")).isEqualTo("true 3000 250 false");
         assertThat(one.get("remaining").getAsLong()).isBetween(remaining(lease), before);
         assertThat(one.getAsJsonArray("keys").asList())
@@ -453,6 +457,18 @@ final class ConsoleContentTest {
         }
         deleteAll("large/");
         assertThat(counts(root.ask(undo("large/", "revision=" + good)))).isEqualTo("23 0 0 0 -");
+    }
+
+    /** The plan of an undo may take 12 MiB of the heap of these members. */
+    @Test
+    void anUndoThatNeedsTooMuchMemoryNamesTheCommand() throws Exception {
+        long before = put("huge", "", 0);
+        for (int i = 0; i < 13; i++) {
+            put("huge/" + i, "x".repeat(1 << 20), 0);
+        }
+        assertThat(fields(root.ask(undo("huge/", "revision=" + before)), "refused", "plan"))
+                .endsWith("'kvorumctl undo --prefix PREFIX --to-revision " + before + "'. -");
+        deleteAll("huge/");
     }
 
     private JsonObject awaitBackupOf(long revision) {

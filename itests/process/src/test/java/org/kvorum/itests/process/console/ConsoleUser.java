@@ -3,6 +3,8 @@ package org.kvorum.itests.process.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.kvorum.itests.process.cluster.KvorumCluster.await;
+import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,17 +18,22 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Makes the requests of the console's pages as one user, without a browser. */
 record ConsoleUser(HttpClient http, String url, String token) {
-    /** Logs in with the name as the password. */
+    /** Logs in with the name as the password, and waits for the console, which starts after its member. */
     static ConsoleUser login(String url, String name) throws IOException, InterruptedException {
         var http = HttpClient.newHttpClient();
         var request = HttpRequest.newBuilder(URI.create(url + "/v3/auth/authenticate"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"" + name + "\",\"password\":\"" + name + "\"}"));
         var answer = json(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
+        var session = HttpRequest.newBuilder(URI.create(url + "/console/data/session"))
+                .build();
+        await("the console", () -> Optional.of(get(http.sendAsync(session, HttpResponse.BodyHandlers.discarding())))
+                .filter(response -> response.statusCode() == 200));
         return new ConsoleUser(http, url, answer.get("token").getAsString());
     }
 
