@@ -1,16 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
-// Requests to the member: the JSON gateway, and the data of the console. The token of a login is in a header, so no
-// other site can use it.
+// Requests to the member: etcd's methods, and the data and actions of the console.
+export * from './bytes.js';
 
 const TOKEN = 'kvorum-token';
+const UNAUTHORIZED = 401;
 
+/** The errors of etcd that people meet, each with what to do. */
+const ADVICE = [
+  [/authentication failed/, 'The user or the password is wrong.'],
+  [/permission denied/, 'Your user may not do this. An administrator can give it a role that allows it.'],
+  [/no leader/, 'The cluster has no leader. The overview says why.'],
+  [/timed out|deadline exceeded/, 'The cluster has not answered in time. Look whether the change was made.'],
+  [/has been compacted/, 'This revision is compacted, so its values are gone.'],
+  [/future revision/, 'This revision does not exist yet.'],
+  [/space exceeded/, 'The database is full. Compact and defragment it, and then disarm the alarm.'],
+  [/request is too large|larger than max/, 'The value is larger than the cluster allows (--max-request-bytes).'],
+  [/in sync with leader/, 'The learner has not caught up yet. Try again in a moment.'],
+  [/unhealthy cluster|not enough started/, 'This change could cost the majority. Start the missing members first.'],
+  [/root user does not/, 'First add the user root, and give it the role root.'],
+  [/invalid auth management/, 'The user root and its role must stay while authentication is on.'],
+  [/not supported for learner/, 'This member is a learner, and cannot do this. Open the console of a voter.'],
+];
+
+/** Returns the text of an error as a sentence, without the names of the protocol. */
+export function sentence(error) {
+  const technical = /^(rpc error: code = \w+ desc = |etcdserver: |mvcc: |auth: )+/;
+  const advice = technical.test(error) && ADVICE.find(([pattern]) => pattern.test(error))?.[1];
+  const text = advice || error.replace(technical, '').trim() || 'The member has refused the request';
+  return text[0].toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? '' : '.');
+}
+
+/** A request has failed. The status is that of HTTP; 0 if there was no answer. */
 export class Failure extends Error {
   constructor(message, status) {
-    super(message);
+    super(sentence(message));
     this.status = status;
   }
 }
 
+/** The token of a login stays in this tab, and is sent in a header, so that no other site can use it. */
 export const login = {
   get token() {
     return sessionStorage.getItem(TOKEN) ?? '';
@@ -20,45 +48,49 @@ export const login = {
   },
 };
 
-async function call(path, options) {
-  const headers = new Headers(options.headers);
-  if (login.token) {
-    headers.set('Authorization', login.token);
-  }
-  let response;
+/** Waits for a step of a request, and names a lost connection as such. */
+async function connected(step, signal) {
   try {
-    response = await fetch(path, {...options, headers});
+    return await step;
   } catch (failure) {
-    if (options.signal?.aborted) {
-      throw failure;
-    }
-    throw new Failure('The member does not answer.', 0);
+    throw signal?.aborted ? failure : new Failure('The member does not answer.', 0);
   }
+}
+
+function refusal(reason, status) {
+  if (/user name is empty|invalid auth token|revision of auth store is old/.test(reason) || status === UNAUTHORIZED) {
+    window.dispatchEvent(new Event('login-needed'));
+    return new Failure('Your login has ended. Log in again.', UNAUTHORIZED);
+  }
+  return new Failure(reason, status);
+}
+
+async function call(path, options) {
+  // Other sites cannot add a header without the consent of the member.
+  const headers = {'Kvorum-Console': '1', ...(login.token && {Authorization: login.token}), ...options.headers};
+  const response = await connected(fetch(`/console/${path}`, {...options, headers}), options.signal);
   if (response.ok) {
     return response;
   }
-  const text = await response.text();
-  let reason = text.trim();
-  try {
-    const json = JSON.parse(text);
-    reason = json.message ?? json.error?.message ?? reason;
-  } catch {
-    // plain text
-  }
-  // the gateway answers a request without a valid token with other codes
-  if (response.status === 401 || /user name is empty|invalid auth token/.test(reason)) {
-    window.dispatchEvent(new Event('login-needed'));
-  }
-  throw new Failure(reason, response.status);
+  const text = (await response.text()).trim();
+  const json = response.headers.get('Content-Type')?.includes('json') ? JSON.parse(text) : {};
+  throw refusal(json.message ?? json.error?.message ?? text, response.status);
 }
+
+const query = parameters => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined));
 
 /** Reads data of the console. */
 export async function data(name, parameters = {}, signal = undefined) {
-  return (await call(`data/${name}?${new URLSearchParams(parameters)}`, {signal})).json();
+  return connected((await call(`data/${name}?${query(parameters)}`, {signal})).json(), signal);
+}
+
+/** Carries out an action of the console. */
+export async function action(name, parameters = {}) {
+  return connected((await call(`action/${name}?${query(parameters)}`, {method: 'POST'})).json());
 }
 
 const post = (method, body, signal) =>
-  call(`/v3/${method}`, {
+  call(`v3/${method}`, {
     method: 'POST',
     headers: {'Content-Type': 'application/json'},
     body: JSON.stringify(body),
@@ -67,87 +99,25 @@ const post = (method, body, signal) =>
 
 /** Calls a method of etcd, such as 'kv/range'. */
 export async function member(method, body = {}, signal = undefined) {
-  return (await post(method, body, signal)).json();
+  return connected((await post(method, body, signal)).json(), signal);
 }
 
 /** Calls a method of etcd with many answers, and yields each one. */
 export async function* stream(method, body, signal) {
   const reader = (await post(method, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-  for (;;) {
-    const {done, value} = await reader.read();
-    if (done) {
-      return;
-    }
-    const lines = (rest + value).split('\n');
-    rest = lines.pop();
-    for (const line of lines.filter(line => line.trim())) {
-      const answer = JSON.parse(line);
-      if (answer.error) {
-        throw new Failure(answer.error.message, answer.error.http_code);
-      }
-      yield answer.result;
-    }
-  }
-}
-
-// ------------------------------------------------------------ byte strings
-
-const utf8 = new TextEncoder();
-
-/** Decodes base64, also in the form for URLs. */
-export function decode(text = '') {
-  const binary = atob(text.replaceAll('-', '+').replaceAll('_', '/'));
-  return Uint8Array.from(binary, character => character.charCodeAt(0));
-}
-
-/** Encodes bytes, or a text in UTF-8, as base64. */
-export function encode(value) {
-  const bytes = typeof value === 'string' ? utf8.encode(value) : value;
-  let binary = '';
-  for (let at = 0; at < bytes.length; at += 0x8000) {
-    binary += String.fromCharCode(...bytes.subarray(at, at + 0x8000));
-  }
-  return btoa(binary);
-}
-
-/** Encodes for a URL. */
-export const encodeForUrl = value =>
-  encode(value).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
-
-/** Returns bytes as text; those that are not text as escape sequences. */
-export function show(bytes) {
   try {
-    const text = new TextDecoder('utf-8', {fatal: true, ignoreBOM: true}).decode(bytes);
-    if (!/[\u0000-\u001f\u007f]/.test(text)) {
-      return text;
+    for (let rest = '', part; !(part = await connected(reader.read(), signal)).done; ) {
+      const lines = (rest + part.value).split('\n');
+      rest = lines.pop();
+      for (const answer of lines.filter(line => line.trim()).map(line => JSON.parse(line))) {
+        if (answer.error) {
+          throw refusal(answer.error.message, answer.error.http_code);
+        }
+        yield answer.result;
+      }
     }
-  } catch {
-    // not text
+  } finally {
+    // This fails only if the stream has failed, which was reported above.
+    reader.cancel().catch(() => {});
   }
-  return [...bytes]
-    .map(byte => (byte > 31 && byte < 127 ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`))
-    .join('');
 }
-
-/** Reads a key that a person has typed: text, and bytes as \\x00, in the form of `show`. */
-export function read(text) {
-  const parts = text.split(/(\\x[0-9a-f]{2})/i);
-  return Uint8Array.from(parts.flatMap((part, index) => (index % 2 ? [parseInt(part.slice(2), 16)] : [...utf8.encode(part)])));
-}
-
-/** Returns the first key after all keys with a prefix. */
-export function prefixEnd(prefix) {
-  const end = [...prefix];
-  while (end.length && end.at(-1) === 255) {
-    end.pop();
-  }
-  if (!end.length) {
-    return new Uint8Array(1);
-  }
-  end[end.length - 1]++;
-  return Uint8Array.from(end);
-}
-
-/** Converts an id from hexadecimal, as people see it, to decimal, as the gateway needs it. */
-export const decimal = hex => BigInt(`0x${hex}`).toString();

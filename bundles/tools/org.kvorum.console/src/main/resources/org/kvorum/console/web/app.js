@@ -1,110 +1,119 @@
 // SPDX-License-Identifier: Apache-2.0
+// The frame around the pages: the menu, the login, and the facts that all pages share.
 import {html, nothing} from 'lit';
+import {address, go, parse} from './address.js';
 import {data, login, member} from './api.js';
-import {Part, ask, tell} from './ui.js';
+import {changes, may, publish, state} from './state.js';
+import {Part, empty, failed, fieldsOf, icon, loading, notice} from './ui.js';
+import {verdictOf} from './verdict.js';
 
-/** The pages, by the first part of the address after #. Each one is loaded when it is opened for the first time. */
-const PAGES = {
-  cluster: 'Cluster',
-  keys: 'Keys',
-  watch: 'Watch',
-  performance: 'Performance',
-  locks: 'Locks',
-  users: 'Users',
-  settings: 'Settings',
-};
+/** The module of a page has its name, and is loaded when the page is opened. It exports the class of the page. */
+const PAGES = [
+  {group: 'Cluster', name: 'overview', title: 'Overview', icon: 'heart-pulse'},
+  {group: 'Cluster', name: 'members', title: 'Members', icon: 'server'},
+  {group: 'Cluster', name: 'performance', title: 'Performance', icon: 'chart-line'},
+  {group: 'Cluster', name: 'backups', title: 'Backups', icon: 'archive', root: true},
+  {group: 'Data', name: 'keys', title: 'Keys', icon: 'key-round'},
+  {group: 'Data', name: 'watch', title: 'Watch', icon: 'radio'},
+  {group: 'Data', name: 'leases', title: 'Leases', icon: 'timer'},
+  {group: 'Data', name: 'locks', title: 'Locks', icon: 'lock'},
+  {group: 'Administration', name: 'users', title: 'Users', icon: 'users', root: true},
+  {group: 'Administration', name: 'platform', title: 'Platform', icon: 'blocks', root: true},
+  {group: 'Administration', name: 'settings', title: 'Settings', icon: 'sliders-horizontal', root: true},
+];
 
-/** The modules of pages that other bundles bring. */
-const MODULES = {};
+const HEALTH_MILLIS = 2000;
+const SESSION_MILLIS = 15_000;
+const THEME = 'kvorum-theme';
 
 class Console extends Part {
-  static properties = {page: {state: true}, session: {state: true}};
+  static properties = {route: {state: true}, menu: {state: true}, switching: {state: true}};
+  static follows = ['session', 'health', 'drafts', 'theme'];
 
-  async start() {
+  /** The element of the page that is open. */
+  #shown;
+
+  start() {
     this.textContent = '';
-    const theme = localStorage.getItem('kvorum-theme');
-    if (theme) {
-      document.documentElement.dataset.theme = theme;
-    }
-    this.page = this.current();
-    const {signal} = this;
-    window.addEventListener('hashchange', () => (this.page = this.current()), {signal});
-    window.addEventListener('login-needed', () => this.declined || this.logIn(), {signal});
-    window.addEventListener('keydown', event => this.shortcut(event), {signal});
-    await this.identify();
+    const dark = matchMedia('(prefers-color-scheme: dark)');
+    const paint = () => this.paint(localStorage.getItem(THEME) ?? (dark.matches ? 'dark' : 'light'));
+    dark.addEventListener('change', paint);
+    paint();
+    this.route = parse(location.hash);
+    window.addEventListener('hashchange', () => {
+      this.route = parse(location.hash);
+      this.menu = false;
+    });
+    window.addEventListener('login-needed', () => this.run(() => this.identify()));
+    window.addEventListener('keydown', event => this.shortcut(event));
+    window.addEventListener('beforeunload', event => state.drafts.size && event.preventDefault());
+    changes.addEventListener('session', () => this.follow());
+    this.repeat(() => this.identify(), SESSION_MILLIS);
   }
 
   async identify() {
-    await this.run(async () => (this.session = await data('session')));
-    this.extend();
-    if (this.session?.authentication && !this.session.valid) {
-      await this.logIn();
+    let session = await data('session');
+    if (!session.valid && login.token) {
+      // Without the old token, a certificate may name a user.
+      login.token = '';
+      session = await data('session');
+    }
+    if (JSON.stringify(session) !== JSON.stringify(state.session)) {
+      publish('session', session);
     }
   }
 
-  /** Adds the pages of other bundles. */
-  extend() {
-    for (const {title, path} of this.session?.pages ?? []) {
-      const name = `more-${path.split('/').at(-1)}`;
-      PAGES[name] = title;
-      MODULES[name] = `${path}/page.js`;
-    }
-    this.page = this.current();
-  }
-
-  current() {
-    const name = location.hash.slice(1).split('/')[0];
-    return name in PAGES ? name : 'cluster';
-  }
-
-  /** A digit opens a page, unless it is typed into a field, or a value is being edited. */
-  shortcut(event) {
-    const page = Object.keys(PAGES)[Number(event.key) - 1];
-    const editing = document.querySelector('textarea');
-    if (page && !editing && !event.ctrlKey && !event.metaKey && !event.altKey && !event.target.closest('input, textarea, select, dialog')) {
-      location.hash = page;
-    }
-  }
-
-  /**
-   * Asks for a user until the login succeeds or is cancelled. The page stays as it is, with everything that was typed
-   * into it.
-   */
-  async logIn() {
-    if (this.asking) {
-      return;
-    }
-    this.asking = true;
-    for (let problem = ''; ; ) {
-      const given = await ask(
-        'Log in',
-        html`<p>This cluster has users. Their permissions decide what you see here.</p>
-          ${problem ? html`<p class="bad" role="alert">${problem}</p>` : ''}
-          <label>User <input name="name" autocomplete="username" required autofocus></label>
-          <label>Password <input name="password" type="password" autocomplete="current-password"></label>`,
-        'Log in',
-      );
-      this.declined = !given;
-      if (!given) {
-        break;
-      }
+  /** Reads the shared facts for the current user. Facts that cannot be renewed are not shown as if they were true. */
+  follow() {
+    const signal = this.anew();
+    const renew = (name, parameters) => async request => {
       try {
-        login.token = '';
-        login.token = (await member('auth/authenticate', given)).token;
-        tell(`Logged in as ${given.name}`);
-        const before = this.session?.valid;
-        this.session = await data('session');
-        if (!before) {
-          // the page has shown nothing yet
-          this.shown = undefined;
-        }
-        break;
+        publish(name, await data(name, parameters(), request));
       } catch (failure) {
-        problem = failure.message;
+        publish(name, undefined);
+        throw failure;
       }
+    };
+    this.#shown = undefined;
+    if (state.session.valid) {
+      this.repeat(renew('cluster', () => ({seen: state.cluster?.tag})), 0, signal);
+      this.repeat(renew('health', () => ({})), HEALTH_MILLIS, signal);
     }
-    this.asking = false;
-    this.requestUpdate();
+  }
+
+  /** The built-in pages, and those of other bundles. */
+  get pages() {
+    const more = (state.session?.pages ?? []).map(({title, path}) => ({
+      group: 'More',
+      name: `more-${path.split('/').at(-1).toLowerCase()}`,
+      title,
+      icon: 'blocks',
+      module: `${path}/page.js`,
+    }));
+    return [...PAGES, ...more];
+  }
+
+  get page() {
+    return this.pages.find(({name}) => name === (this.route.page || 'overview'));
+  }
+
+  /** The key / leads to the search for keys, unless it is typed into a field. */
+  shortcut(event) {
+    if (event.key === '/' && !event.target.closest('input, select, dialog, kvorum-editor')) {
+      event.preventDefault();
+      const search = this.querySelector('[type=search]');
+      search ? search.focus() : go('keys');
+    }
+  }
+
+  logIn(event) {
+    const given = fieldsOf(event);
+    this.run(async () => {
+      login.token = '';
+      login.token = (await member('auth/authenticate', given)).token;
+      await this.identify();
+      this.switching = false;
+    });
   }
 
   logOut() {
@@ -112,61 +121,120 @@ class Console extends Part {
     location.reload();
   }
 
-  /** Switches between light and dark, for this browser. */
-  theme() {
-    const root = document.documentElement;
-    const dark = matchMedia('(prefers-color-scheme: dark)').matches;
-    const now = root.dataset.theme ?? (dark ? 'dark' : 'light');
-    root.dataset.theme = now === 'dark' ? 'light' : 'dark';
-    localStorage.setItem('kvorum-theme', root.dataset.theme);
-    window.dispatchEvent(new Event('theme'));
+  paint(theme) {
+    document.documentElement.dataset.theme = theme;
+    publish('theme', theme);
   }
 
-  view() {
-    const name = `kvorum-${this.page}`;
-    if (!customElements.get(name)) {
-      import(MODULES[this.page] ?? `./${this.page}.js`).then(
-        module => {
-          if (module.default && !customElements.get(name)) {
-            customElements.define(name, module.default);
-          }
-          this.failure = '';
-          this.requestUpdate();
-        },
-        () => (this.failure = 'This page cannot be loaded: the member does not answer.'),
-      );
-      return html`<p class="quiet">Loading…</p>`;
+  switchTheme() {
+    this.paint(state.theme === 'dark' ? 'light' : 'dark');
+    localStorage.setItem(THEME, state.theme);
+  }
+
+  loginForm() {
+    const {member, certificate, valid} = state.session;
+    return html`<main class="login">
+      <form class="panel" @submit=${this.logIn}>
+        <img src="icon.svg" alt="">
+        <h1>Log in to Kvorum</h1>
+        <p class="quiet">
+          ${certificate && !valid
+            ? `Your certificate names ${certificate}, which is not a user of this cluster.`
+            : `This is the console of ${member.name}. Your permissions decide what it shows.`}
+          ${state.drafts.size ? 'Your unsaved edits are kept.' : ''}
+        </p>
+        <label>User <input name="name" autocomplete="username" required autofocus></label>
+        <label>Password <input name="password" type="password" autocomplete="current-password"></label>
+        ${this.notice()}
+        <button class="main" ?disabled=${this.busy}>Log in</button>
+        ${valid ? html`<button type="button" @click=${() => (this.switching = false)}>Cancel</button>` : ''}
+      </form>
+    </main>`;
+  }
+
+  content() {
+    const {page} = this;
+    if (!page || (page.root && !may.administer)) {
+      return html`<h1>${page?.title ?? 'Not found'}</h1>
+        ${page
+          ? empty('lock', 'Only for administrators', `This page needs the role root, which ${state.session.user} lacks.`)
+          : empty('circle-help', 'There is no such page', 'Choose one from the menu.')}`;
     }
-    if (this.shown?.localName !== name) {
-      this.shown = document.createElement(name);
+    const tag = `kvorum-${page.name}`;
+    if (!customElements.get(tag)) {
+      this.load(page, tag);
+      return this.unloaded === tag ? failed('The page cannot be loaded. Reload it when the member runs.') : loading();
     }
-    return this.shown;
+    if (this.#shown?.localName !== tag) {
+      this.#shown = document.createElement(tag);
+      window.scrollTo(0, 0);
+    }
+    this.#shown.query = this.route.query;
+    return this.#shown;
+  }
+
+  async load(page, tag) {
+    if (this.unloaded !== tag) {
+      try {
+        const module = await import(page.module ?? `./${page.name}.js`);
+        customElements.get(tag) ?? customElements.define(tag, module.default);
+      } catch (failure) {
+        console.error(failure);
+        this.unloaded = tag;
+      }
+      this.requestUpdate();
+    }
+  }
+
+  links() {
+    const groups = Map.groupBy(this.pages.filter(page => !page.root || may.administer), page => page.group);
+    const link = page =>
+      html`<a href=${address(page.name)} aria-current=${page.name === this.page?.name ? 'page' : nothing}>
+        ${icon(page.icon)}${page.title}
+      </a>`;
+    return [...groups].map(([group, pages]) => html`<p>${group}</p>${pages.map(link)}`);
+  }
+
+  account() {
+    const {user, byCertificate, member} = state.session;
+    const button = (label, picture, click) =>
+      html`<button class="plain" aria-label=${label} title=${label} @click=${click}>${icon(picture)}</button>`;
+    return html`<div class="account">
+      <span><strong>${user || member.name}</strong>${user ? `on ${member.name}` : 'this member'}</span>
+      ${button('Switch between light and dark', state.theme === 'dark' ? 'sun' : 'moon', this.switchTheme)}
+      ${user && byCertificate ? button('Log in as another user', 'log-in', () => (this.switching = true)) : ''}
+      ${user && !byCertificate ? button('Log out', 'log-out', this.logOut) : ''}
+    </div>`;
+  }
+
+  /** Leads back to the edits that are not on this page. */
+  drafts() {
+    const open = this.route.page === 'keys' && !this.route.query.revision && this.route.query.key;
+    const back = key => html`<a class="button" href=${address('keys', {key})}>Continue</a>`;
+    return [...state.drafts.keys()]
+      .filter(key => key !== open)
+      .map(key => notice('warn', html`Your edit of <code>${key}</code> is not saved yet.`, back(key)));
+  }
+
+  updated() {
+    document.title = [this.route.query.key, this.page?.title, 'Kvorum'].filter(Boolean).join(' · ');
   }
 
   render() {
-    const user = this.session?.user;
-    return html`<header class="bar">
-        <strong class="brand">Kvorum</strong>
-        <nav aria-label="Pages">
-          ${Object.entries(PAGES).map(
-            ([page, title], index) =>
-              html`<a href="#${page}" title="Key ${index + 1}" aria-current=${this.page === page ? 'page' : nothing}>${title}</a>`,
-          )}
-        </nav>
-        <button @click=${this.theme} aria-label="Switch between light and dark">◐</button>
-        ${user
-          ? html`<button @click=${this.logOut}>Log out ${user}</button>`
-          : this.session?.authentication
-            ? html`<button @click=${this.logIn}>Log in</button>`
-            : ''}
+    const {session} = state;
+    if (session && (!session.valid || this.switching)) {
+      return this.loginForm();
+    }
+    const verdict = verdictOf(state.health, this.lost);
+    return html`<header class="side ${this.menu ? 'open' : ''}">
+        <a class="brand" href="#/"><img src="icon.svg" alt="">Kvorum</a>
+        <a class="verdict ${verdict.tone}" href="#/"><span class="dot"></span>${verdict.word}</a>
+        <button class="plain menu" aria-label="Menu" aria-expanded=${Boolean(this.menu)}
+          @click=${() => (this.menu = !this.menu)}>${icon(this.menu ? 'x' : 'menu')}</button>
+        ${session ? html`<nav aria-label="Pages">${this.links()}</nav>${this.account()}` : ''}
       </header>
-      <main>
-        ${this.notice()}
-        ${this.session?.gateway === false
-          ? html`<p class="notice">The JSON gateway is off (--enable-grpc-gateway=false), so most pages do not work.</p>`
-          : ''}
-        ${this.view()}
-      </main>`;
+      <main>${this.when(session, () => html`${this.drafts()}${this.content()}`)}</main>
+      <div class="toasts" role="status"></div>`;
   }
 }
 

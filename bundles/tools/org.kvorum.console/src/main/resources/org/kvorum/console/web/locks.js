@@ -1,60 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
-import {data, decimal, decode, member, show} from './api.js';
-import {Part, ask, pause, tell} from './ui.js';
+import {address} from './address.js';
+import {data, leaseId, member, nameOf} from './api.js';
+import {may} from './state.js';
+import {Part, ask, empty, heading, leaseLink, notice, number, revisionLink, table, tell} from './ui.js';
 
-const INTERVAL = 3000;
+const RENEWAL = 2000;
 
 /** Locks and elections: who holds them, and who waits. */
-class Locks extends Part {
-  static properties = {locks: {state: true}};
+export default class Locks extends Part {
+  static properties = {list: {state: true}};
 
   start() {
     // There is no watch for leases, so this asks again while the page is visible.
-    this.repeat(async signal => {
-      this.locks = await data('locks', {}, signal);
-      await pause(INTERVAL);
-    });
+    this.repeat(async signal => (this.list = await data('locks', {}, signal)), RENEWAL);
   }
 
-  async release(lock) {
-    const name = show(decode(lock.name));
-    const [holder] = lock.keys;
-    const sure = await ask(
-      `Take ${name} away`,
-      html`<p>Revokes lease ${holder.lease} with all its keys. The next client gets the lock, although the holder may still work under it.</p>`,
-      'Take it away',
-      true,
-    );
-    if (sure && (await this.run(() => member('lease/revoke', {ID: decimal(holder.lease)})))) {
+  release(name, lease) {
+    const content = html`<p>Revokes the lease <code>${lease}</code> with all its keys. The next client gets the lock,
+      although the holder may still work under it.</p>`;
+    ask({title: `Take ${name} away`, content, action: 'Take it away', danger: true}, async () => {
+      await member('lease/revoke', {ID: leaseId(lease)});
       tell(`${name} is free for the next client`);
-    }
+    });
   }
 
   row(lock) {
     const [holder, ...waiting] = lock.keys;
-    const value = holder.value ? show(decode(holder.value)) : '';
+    const name = nameOf(lock.name);
+    const release = () => this.release(name, holder.lease);
     return html`<tr>
-      <td class="mono">${show(decode(lock.name))}</td>
-      <td>lease <code>${holder.lease}</code>${value ? html`<br><span class="quiet">${value}</span>` : ''}</td>
-      <td>revision ${holder.revision}</td>
-      <td class="number">${lock.remaining >= 0 ? `${lock.remaining} of ${lock.ttl} s` : '–'}</td>
-      <td>${waiting.length ? html`<details><summary>${waiting.length}</summary>${waiting.map(other => html`<code>${other.lease}</code><br>`)}</details>` : '0'}</td>
-      <td><button class="danger" @click=${() => this.release(lock)}>Take away</button></td>
+      <td class="wide"><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
+      <td class="unbroken">${leaseLink(holder.lease)}<div class="quiet small">${nameOf(holder.value)}</div></td>
+      <td class="number">${revisionLink(holder.revision)}</td>
+      <td class="number">${lock.remaining >= 0 ? `${number(lock.remaining)} of ${number(lock.ttl)} s` : '–'}</td>
+      <td class="unbroken">${waiting.length
+        ? html`<details>
+            <summary>${waiting.length} waiting</summary>${waiting.map(one => html`<div>${leaseLink(one.lease)}</div>`)}
+          </details>`
+        : html`<span class="quiet">Nobody</span>`}</td>
+      <td class="number">${may.administer ? html`<button class="danger" @click=${release}>Take away</button>` : ''}</td>
     </tr>`;
   }
 
+  content({locks, partly, more}) {
+    const columns = ['Name', 'Lease of the holder', '#Asked at revision', '#Lease ends in', 'Queue', '_Actions'];
+    const none = partly
+      ? empty('lock', 'No lock that you may see', 'There may be locks on keys that your user may not read.')
+      : empty('lock', more ? 'No lock was found' : 'Nobody holds a lock', 'Elections appear here too.');
+    return html`${partly && locks.length ? notice('info', 'These are only the locks whose keys you may read.') : ''}
+      ${more ? notice('warn', 'This list is not complete, because there are too many locks or leases.') : ''}
+      <div class="panel">${locks.length ? table('Locks', columns, locks.map(lock => this.row(lock))) : none}</div>`;
+  }
+
   render() {
-    return html`<h1>Locks and elections</h1>
-      ${this.notice()}
-      <div class="panel scroll">
-        <table>
-          <thead><tr><th>Name</th><th>Holder</th><th>Since</th><th class="number">Lease ends in</th><th>Waiting</th><th></th></tr></thead>
-          <tbody>${(this.locks ?? []).map(lock => this.row(lock))}</tbody>
-        </table>
-        ${this.locks?.length ? '' : html`<p class="quiet">${this.locks ? 'Nobody holds a lock.' : 'Loading…'}</p>`}
-      </div>`;
+    return html`${heading('Locks', 'Who holds a lock or leads an election, and who waits.')}
+      ${this.when(this.list, list => this.content(list))}`;
   }
 }
-
-customElements.define('kvorum-locks', Locks);

@@ -1,240 +1,237 @@
 // SPDX-License-Identifier: Apache-2.0
-import {html, nothing} from 'lit';
-import {decode, encode, member, show} from './api.js';
-import {Part, ask, number, save, size, tell} from './ui.js';
-import {differences, views} from './value.js';
+import {html} from 'lit';
+import {address} from './address.js';
+import {data, decode, encode, hexadecimal, member, read} from './api.js';
+import {may, publish, state} from './state.js';
+import {Part, ask, empty, facts, icon, leaseLink, notice, number, revisionLink, save, size, tell} from './ui.js';
+import {views} from './value.js';
+import {comparison, timesOf} from './versions.js';
 
-const VERSIONS_MAX = 20;
+const HISTORY = 'History';
+const LEASE_MILLIS = 2000;
 
-/** One key with its value: shows, changes and deletes it, and shows its older values. */
+/** One key with its value: shows, changes and deletes it. */
 class Pair extends Part {
   static properties = {
-    /** The key in base64. */
-    key: {},
-    pair: {state: true},
+    /** The key, as people type it. */
+    name: {},
+    /** The revision at which it is shown; undefined for the current value. */
+    revision: {},
+    /** The `pair` if it exists, the readings of its `value`, and its `time`; or why it is `unreadable`. */
+    found: {state: true},
     view: {state: true},
-    draft: {state: true},
-    theirs: {state: true},
-    versions: {state: true},
-    left: {state: true},
-    /** The older versions whose differences are shown. */
-    opened: {state: true},
+    revealed: {state: true},
+    lease: {state: true},
+    /** After a write that came too late: `theirs`, and its `differences` from the draft. */
+    conflict: {state: true},
   };
+  static follows = ['drafts'];
+
+  get key() {
+    return read(this.name);
+  }
+
+  /** The edit that is not saved: its `text` and `language`, and the pair on which it is `based`. */
+  get draft() {
+    return this.revision ? undefined : state.drafts.get(this.name);
+  }
+
+  keep(name, draft) {
+    draft ? state.drafts.set(name, draft) : state.drafts.delete(name);
+    publish('drafts', state.drafts);
+  }
 
   willUpdate(changed) {
-    if (changed.has('key')) {
+    if (changed.has('name') || changed.has('revision')) {
+      this.found = this.view = undefined;
+      this.revealed = false;
       this.load();
     }
   }
 
   load() {
-    this.pair = this.draft = this.theirs = this.versions = this.left = undefined;
+    const signal = this.anew();
+    const {key, revision} = this;
+    this.conflict = this.lease = undefined;
     return this.run(async () => {
-      const {key} = this;
-      const answer = await member('kv/range', {key}, this.signal);
-      if (key === this.key) {
-        this.pair = answer.kvs?.[0] ?? null;
-        this.readLease();
+      if (!may.read(key)) {
+        this.found = {unreadable: empty('lock', 'Your user may not read this key')};
+        return;
+      }
+      if (revision && !(revision >= Math.max(1, state.cluster?.compacted ?? 1))) {
+        this.found = {unreadable: empty('history', 'This revision is not in the history', 'It may be compacted.')};
+        return;
+      }
+      const [{kvs: [pair] = []}] = await Promise.all([
+        member('kv/range', {key: encode(key), revision}, signal),
+        import('./editor.js'),
+      ]);
+      const [value, times] = pair
+        ? await Promise.all([views(decode(pair.value), key), timesOf([pair.mod_revision], signal)])
+        : [];
+      signal.throwIfAborted();
+      this.found = {pair, value, time: times?.[pair.mod_revision]};
+      if (pair?.lease && !revision) {
+        const id = hexadecimal(pair.lease);
+        this.repeat(async request => (this.lease = await data('lease', {id}, request)), LEASE_MILLIS, signal);
       }
     });
   }
 
-  async readLease() {
-    if (this.pair?.lease) {
-      await this.run(async () => {
-        const lease = await member('lease/timetolive', {ID: this.pair.lease}, this.signal);
-        this.left = Number(lease.TTL);
-      });
-      clearInterval(this.timer);
-      this.timer = setInterval(() => this.countDown(), 1000);
-      this.signal.addEventListener('abort', () => clearInterval(this.timer));
-    }
+  /** Carries out an operation, but only if the key is still as it was read. Returns the answer. */
+  unlessChanged(based, operation) {
+    const key = encode(this.key);
+    return member('kv/txn', {
+      compare: [{key, target: 'MOD', result: 'EQUAL', mod_revision: based?.mod_revision ?? 0}],
+      success: [operation],
+      failure: [{request_range: {key}}],
+    });
   }
 
-  /** Reads the key again when its lease has ended, unless it is being edited. */
-  countDown() {
-    if (this.left > 0) {
-      this.left--;
-    } else if (this.draft === undefined) {
-      clearInterval(this.timer);
-      this.load();
-    }
-  }
-
-  get bytes() {
-    return decode(this.pair.value);
-  }
-
-  /** The draft with the line ends of the old value: a text area knows only one kind. */
-  get written() {
-    return this.windows ? this.draft.replaceAll('\n', '\r\n') : this.draft;
-  }
-
-  edit(text) {
-    this.windows = text.includes('\r\n');
-    this.draft = text.replaceAll('\r\n', '\n');
-  }
-
-  /** Writes the draft, but only if nobody else has changed the key since it was read. */
-  async write() {
-    await this.run(async () => {
-      const answer = await member('kv/txn', {
-        compare: [{key: this.key, target: 'MOD', result: 'EQUAL', mod_revision: this.pair?.mod_revision ?? 0}],
-        success: [{request_put: {key: this.key, value: encode(this.written), ignore_lease: Boolean(this.pair?.lease)}}],
-        failure: [{request_range: {key: this.key}}],
-      });
+  write(based) {
+    const {name, key, draft} = this;
+    const put = {key: encode(key), value: encode(draft.text), ignore_lease: Boolean(based?.lease)};
+    this.run(async () => {
+      const answer = await this.unlessChanged(based, {request_put: put});
       if (answer.succeeded) {
         tell('Saved');
-        await this.load();
-        this.changed();
+        // Text that was typed during the request is not saved yet.
+        const later = state.drafts.get(name);
+        const saved = {...based, mod_revision: answer.header.revision};
+        this.keep(name, later && later.text !== draft.text ? {...later, based: saved} : undefined);
+        await this.changed();
       } else {
-        this.theirs = answer.responses[0].response_range.kvs?.[0] ?? null;
+        const theirs = answer.responses[0].response_range.kvs?.[0];
+        const differences = await comparison(key, [decode(theirs?.value), decode(put.value)], ['Theirs', 'Yours']);
+        this.conflict = name === this.name ? {theirs, differences} : undefined;
       }
     });
   }
 
-  /** Continues with the draft after a conflict: the next write replaces what the other user has written. */
-  overwrite() {
-    this.pair = this.theirs;
-    this.theirs = undefined;
-    this.write();
-  }
-
-  /** Deletes the key, but only if nobody else has changed it since it was read. */
   async deleteKey() {
-    const sure = await ask(
-      'Delete this key',
-      html`<p><code>${show(decode(this.key))}</code></p><p>Its older values remain until the next compaction.</p>`,
-      'Delete',
-      true,
-    );
-    if (!sure) {
-      return;
-    }
-    await this.run(async () => {
-      const answer = await member('kv/txn', {
-        compare: [{key: this.key, target: 'MOD', result: 'EQUAL', mod_revision: this.pair.mod_revision}],
-        success: [{request_delete_range: {key: this.key}}],
-      });
-      tell(answer.succeeded ? 'Deleted' : 'Not deleted: somebody else has changed this key in the meantime');
-      await this.load();
-      this.changed();
+    const content = html`<p><code>${this.name}</code></p><p>Its older values remain until the next compaction.</p>`;
+    const {pair} = this.found;
+    await ask({title: 'Delete this key', content, action: 'Delete', danger: true}, async () => {
+      const {succeeded} = await this.unlessChanged(pair, {request_delete_range: {key: pair.key}});
+      await this.changed();
+      if (!succeeded) {
+        throw new Error('Somebody else has changed this key in the meantime, so it was not deleted.');
+      }
+      tell('Deleted');
     });
   }
 
   changed() {
-    this.dispatchEvent(new Event('changed', {bubbles: true}));
+    this.dispatchEvent(new Event('changed'));
+    return this.load();
   }
 
-  /** Reads older values, one after the other, until the key was created or the history is compacted. */
-  async readVersions() {
-    await this.run(async () => {
-      const versions = [this.pair];
-      while (versions.length < VERSIONS_MAX) {
-        const revision = BigInt(versions.at(-1).mod_revision) - 1n;
-        let older;
-        try {
-          older = (await member('kv/range', {key: this.key, revision: revision.toString()})).kvs?.[0];
-        } catch {
-          break; // compacted
-        }
-        if (!older) {
-          break;
-        }
-        versions.push(older);
-      }
-      this.versions = versions;
-      this.opened = new Set([0]);
-    });
+  async edit({text, language}) {
+    this.keep(this.name, {text, language, based: this.found.pair});
+    await this.updateComplete;
+    this.querySelector('kvorum-editor').focus();
   }
 
-  compare(before, after) {
-    const [name, now] = views(decode(after))[0];
-    const old = views(decode(before)).find(([other]) => other === name)?.[1] ?? views(decode(before))[0][1];
-    return html`<div class="differences value">
-      ${differences(old, now).map(
-        ([left, right]) => html`<pre class=${right === null ? 'removed' : nothing}>${left ?? ''}</pre>
-          <pre class=${left === null ? 'added' : nothing}>${right ?? ''}</pre>`,
-      )}
-    </div>`;
+  discard() {
+    this.keep(this.name, undefined);
+    this.load();
   }
 
-  conflict() {
-    return html`<div class="notice" role="alert">
-        <p>Somebody else has ${this.theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written. Left is their value, right is yours.</p>
-        <div class="row">
-          <button @click=${this.load}>Take theirs</button>
-          <button class="danger" @click=${this.overwrite}>Write mine</button>
-        </div>
-      </div>
-      ${this.compare(this.theirs?.value, encode(this.written))}`;
-  }
-
-  editor() {
-    return html`<textarea aria-label="Value" .value=${this.draft} @input=${event => (this.draft = event.target.value)}></textarea>
-      <div class="row">
-        <button class="main" id="save" ?disabled=${this.busy} @click=${this.write}>Save</button>
-        <button @click=${this.load}>Cancel</button>
+  conflictView({theirs, differences}) {
+    const text = `Somebody else has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
+    return html`<div class="body">${notice('bad', text)}${differences}</div>
+      <div class="foot">
+        <button @click=${this.discard}>Take theirs</button>
+        <button @click=${() => (this.conflict = undefined)}>Go on editing</button>
+        <button class="danger" ?disabled=${this.busy} @click=${() => this.write(theirs)}>Write mine</button>
       </div>`;
   }
 
-  content() {
-    const all = views(this.bytes);
-    const [name, shown] = all.find(([view]) => view === this.view) ?? all[0];
-    const text = all.find(([view]) => view === 'Text')?.[1];
-    // a text area would change single carriage returns
-    const editable = text !== undefined && /^(?:[^\r]|\r\n)*$/.test(text) && (!text.includes('\r') || !/(?:^|[^\r])\n/.test(text));
-    return html`<div class="row tabs" role="tablist" aria-label="Ways to read the value">
-        ${all.map(
-          ([view]) => html`<button role="tab" aria-selected=${String(view === name)} @click=${() => (this.view = view)}>${view}</button>`,
-        )}
+  editor(draft) {
+    const typed = ({target}) => this.keep(this.name, {...draft, text: target.value, problem: target.problem});
+    return html`<div class="body">
+        <kvorum-editor label="New value" .language=${draft.language} .value=${draft.text} @input=${typed}></kvorum-editor>
+        ${draft.problem ? notice('warn', draft.problem) : ''}
       </div>
-      <pre class="value" tabindex="0">${shown}</pre>
-      <div class="row">
-        ${editable ? html`<button id="edit" @click=${() => this.edit(text)}>Edit</button>` : ''}
-        <button @click=${this.readVersions}>Older values</button>
-        <button @click=${() => save('value', [this.bytes])}>Save as file</button>
-        <button class="danger" @click=${this.deleteKey}>Delete</button>
-      </div>
-      ${this.versions ? this.history() : ''}`;
+      <div class="foot">
+        <button class="main" id="save" ?disabled=${this.busy} @click=${() => this.write(draft.based)}>Save</button>
+        <button @click=${this.discard}>Discard</button>
+      </div>`;
   }
 
-  history() {
-    const [newest, ...older] = this.versions;
-    if (!older.length) {
-      return html`<p class="quiet">There is no older value.</p>`;
-    }
-    return html`<h2>Older values</h2>
-      ${older.map((version, index) => {
-        const next = index ? older[index - 1] : newest;
-        return html`<details ?open=${this.opened.has(index)} @toggle=${event => event.target.open && (this.opened = new Set(this.opened).add(index))}>
-          <summary>revision ${version.mod_revision} → ${next.mod_revision}</summary>
-          ${this.opened.has(index) ? this.compare(version.value, next.value) : ''}
-        </details>`;
-      })}`;
+  reader({pair, value}) {
+    const shown = value.views.find(({name}) => name === this.view) ?? value.views[0];
+    const chosen = this.view === HISTORY ? HISTORY : shown.name;
+    const tab = name =>
+      html`<button aria-pressed=${name === chosen} @click=${() => (this.view = name)}>${name}</button>`;
+    return html`<div class="tabs" role="group" aria-label="Views of the value">
+        ${[...value.views.map(view => view.name), HISTORY].map(tab)}
+      </div>
+      <div class="body">
+        ${chosen === HISTORY
+          ? html`<kvorum-versions .pair=${pair}></kvorum-versions>`
+          : html`<kvorum-editor label="Value" .readOnly=${true} .language=${shown.language} .value=${shown.text}>
+            </kvorum-editor>`}
+      </div>`;
+  }
+
+  content({pair, value}) {
+    const hidden = value.secret && !this.revealed;
+    const writable = !this.revision && may.write(this.key);
+    const editable = writable && !hidden && value.views.find(view => view.editable);
+    const button = (offered, picture, text, click, style = '') =>
+      offered ? html`<button class=${style} @click=${click}>${icon(picture)}${text}</button>` : '';
+    return html`${hidden ? empty('eye-off', 'This value is a secret', 'It stays hidden until you ask.') : this.reader(this.found)}
+      <div class="foot">
+        ${button(value.secret, hidden ? 'eye' : 'eye-off', hidden ? 'Show the secret' : 'Hide', () => (this.revealed = hidden))}
+        ${button(editable, 'pencil', 'Edit', () => this.edit(editable))}
+        ${button(!hidden, 'download', 'Save as file', () => save('value', [decode(pair.value)]))}
+        ${button(writable, 'trash-2', 'Delete', this.deleteKey, 'danger')}
+      </div>`;
+  }
+
+  missing() {
+    const create = () => this.edit({text: '', language: 'text'});
+    return html`${empty('file', this.revision ? 'This key did not exist then' : 'This key does not exist')}
+      ${!this.revision && may.write(this.key)
+        ? html`<div class="foot"><button class="main" @click=${create}>${icon('plus')}Create it</button></div>`
+        : ''}`;
+  }
+
+  facts({pair, value, time}) {
+    const {lease} = this;
+    const left = lease?.exists === false ? ', has ended' : lease?.remaining >= 0 ? `, ${number(lease.remaining)} s left` : '';
+    return facts([
+      ['Content', `${value.kind}, ${size(decode(pair.value).length)}`],
+      ['Revision', revisionLink(pair.mod_revision)],
+      time && ['Written', time],
+      ['Version', number(pair.version)],
+      ['Created at', revisionLink(pair.create_revision)],
+      pair.lease && ['Lease', html`${leaseLink(hexadecimal(pair.lease))}${left}`],
+    ]);
+  }
+
+  /** The name of the key, in which each level leads to its keys. */
+  crumbs() {
+    const parts = this.name.match(/.[^/]*\/?/gs);
+    const link = (part, index) =>
+      html`<a href=${address('keys', {prefix: parts.slice(0, index + 1).join('')})}>${part}</a>`;
+    return html`${parts.slice(0, -1).map(link)}${parts.at(-1)}`;
   }
 
   render() {
-    const {pair} = this;
-    const key = show(decode(this.key));
-    const facts = pair && [
-      `revision ${number(pair.mod_revision)}`,
-      `version ${number(pair.version)}`,
-      `created at ${number(pair.create_revision)}`,
-      size(this.bytes.length),
-    ];
-    return html`<h2 class="mono">${key}</h2>
-      ${this.notice()}
-      ${pair ? html`<p class="quiet">${facts.join(' · ')}${pair.lease ? html` · lease ${BigInt(pair.lease).toString(16)}${this.left >= 0 ? html`, ${this.left} s left` : ''}` : ''}</p>` : ''}
-      ${this.theirs !== undefined
-        ? this.conflict()
-        : this.draft !== undefined
-          ? this.editor()
-          : pair
-            ? this.content()
-            : pair === null
-              ? html`<p>This key does not exist.</p><button id="edit" @click=${() => this.edit('')}>Create it</button>`
-              : html`<p class="quiet">Loading…</p>`}`;
+    const current = html`<a class="button" href=${address('keys', {key: this.name})}>Current value</a>`;
+    const watch = html`<a class="button" href=${address('watch', {prefix: this.name})}>${icon('radio')}Watch</a>`;
+    return html`<div class="head">
+        <h2 class="mono">${this.crumbs()}</h2>
+        ${may.readPrefix(this.key) ? watch : ''}
+      </div>
+      ${this.revision ? notice('info', `This is the key as it was at revision ${this.revision}.`, current) : ''}
+      ${this.when(this.found, found => {
+        const {draft, conflict} = this;
+        const rest = () => (draft ? this.editor(draft) : found.pair ? this.content(found) : this.missing());
+        return found.unreadable ?? html`${found.pair ? this.facts(found) : ''}${conflict ? this.conflictView(conflict) : rest()}`;
+      })}`;
   }
 }
 

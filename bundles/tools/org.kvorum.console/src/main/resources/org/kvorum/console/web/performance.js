@@ -1,135 +1,98 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
-import uPlot from 'uplot';
+import {address} from './address.js';
 import {data} from './api.js';
-import {Part, pause, size, time} from './ui.js';
+import './chart.js';
+import {RENEWAL, readSamples} from './samples.js';
+import {may} from './state.js';
+import {Part, choices, clock, empty, heading, measured, notice, number, panel, size, table} from './ui.js';
 
-const PLOTS = [
-  {title: 'Requests per second', series: ['puts', 'ranges', 'deletes', 'transactions']},
-  {title: 'Time of requests (ms)', series: ['write p50', 'write p99', 'read p50', 'read p99']},
-  {title: 'Disk and store (ms)', series: ['log sync p99', 'store commit p99', 'apply p99']},
-  {title: 'Memory', series: ['memory', 'heap'], unit: size},
-  {title: 'Database', series: ['database', 'database in use'], unit: size},
-  {title: 'Watches and open files', series: ['watches', 'open files']},
+const RANGES = {'10m': ['10 minutes', 600], '1h': ['1 hour', 3600], '4h': ['4 hours', 14400]};
+const SLOW_MAX = 50;
+
+/** The title, the unit and the series of the charts that have one line for each member. */
+const CHARTS = [
+  ['Requests by member', 'rate', undefined],
+  ['Time of a write, p99', 'millis', ['write p99']],
+  ['Time of a read, p99', 'millis', ['read p99']],
+  ['Time of a write, median', 'millis', ['write p50']],
+  ['Time of a read, median', 'millis', ['read p50']],
+  ['Sync of the log, p99', 'millis', ['log sync p99']],
+  ['Commit of the store, p99', 'millis', ['store commit p99']],
+  ['Apply of an entry, p99', 'millis', ['apply p99']],
+  ['Database', 'bytes', ['database']],
+  ['Database in use', 'bytes', ['database in use']],
+  ['Memory', 'bytes', ['memory']],
+  ['Heap', 'bytes', ['heap']],
+  ['Watches', 'count', ['watches']],
+  ['Open files', 'count', ['open files']],
 ];
 
-const COLORS = ['#3b82f6', '#f59e0b', '#22a06b', '#d6409f'];
+/** The last hours of all members, without any other program. */
+export default class Performance extends Part {
+  static properties = {samples: {state: true}, slow: {state: true}};
 
-/** The last hours of the member, without any other program. */
-class Performance extends Part {
-  static properties = {top: {state: true}, empty: {state: true}, slow: {state: true}};
-
-  constructor() {
-    super();
-    this.times = [];
-    this.values = {};
-    this.empty = true;
+  get range() {
+    return this.query.range in RANGES ? this.query.range : '10m';
   }
 
-  start() {
-    const styles = document.createElement('link');
-    styles.rel = 'stylesheet';
-    styles.href = import.meta.resolve('uplot').replace('uPlot.esm.js', 'uPlot.min.css');
-    document.head.append(styles);
-    this.plots = [];
-    this.times = [];
-    this.values = {};
-    this.repeat(async signal => {
-      const after = this.times.at(-1);
-      const answer = await data('history', after ? {after} : {}, signal);
-      this.times.push(...answer.times);
-      for (const [name, values] of Object.entries(answer.values)) {
-        (this.values[name] ??= []).push(...values);
-      }
-      this.top = answer.top;
-      // only the user root may see the keys of others
-      this.slow = await data('slow', {}, signal).catch(() => []);
-      this.empty = !this.times.length;
-      await this.updateComplete;
-      this.draw();
-      if (this.empty) {
-        await pause(1000);
-      }
-    });
-    window.addEventListener('resize', () => this.draw(true), {signal: this.signal});
-    window.addEventListener('theme', () => this.draw(true), {signal: this.signal});
+  willUpdate() {
+    if (this.followed !== this.range) {
+      this.followed = this.range;
+      this.repeat(signal => this.renew(RANGES[this.range][1], signal), RENEWAL, this.anew());
+    }
   }
 
-  draw(anew = false) {
-    // a canvas needs the colors of the current theme as numbers
-    const heading = getComputedStyle(this.querySelector('th, h2'));
-    const panel = getComputedStyle(this.querySelector('.panel'));
-    const axis = {stroke: heading.color, grid: {stroke: panel.borderTopColor, width: 1}};
-    PLOTS.forEach(({title, series, unit}, index) => {
-      const place = this.querySelectorAll('.plot')[index];
-      const columns = [this.times.map(time => time / 1000), ...series.map(name => this.values[name] ?? [])];
-      if (this.plots[index] && !anew) {
-        this.plots[index].setData(columns);
-        return;
+  async renew(seconds, signal) {
+    const samples = await readSamples(seconds, signal);
+    const charts = CHARTS.map(([name, unit, series]) => ({name, unit, lines: samples.byMember(series)}));
+    this.charts = [{name: 'Requests by kind', unit: 'rate', lines: samples.byKind()}, ...charts];
+    this.samples = samples;
+    if (may.administer) {
+      const slow = [];
+      for (const {id, name} of samples.members.filter(one => one.answers)) {
+        const {requests = []} = await data('slow', {member: id}, signal);
+        slow.push(...requests.map(request => ({...request, member: name})));
       }
-      this.plots[index]?.destroy();
-      const format = unit ? (_, values) => values.map(value => value === null ? '' : unit(value)) : undefined;
-      this.plots[index] = new uPlot(
-        {
-          width: place.clientWidth,
-          height: 220,
-          ariaLabel: title,
-          scales: {x: {range: (_, min, max) => [Math.min(min, max - 600), max]}, y: {range: (_, min, max) => [0, max > 0 ? max * 1.1 : 1]}},
-          axes: [{...axis, space: 80}, {...axis, size: unit ? 80 : 60, values: format}],
-          series: [
-            {},
-            ...series.map((label, at) => ({
-              label,
-              stroke: COLORS[at],
-              width: 2,
-              value: (_, value) => (value === null || value === undefined ? '–' : unit ? unit(value) : value.toFixed(value < 10 ? 2 : 0)),
-            })),
-          ],
-        },
-        columns,
-        place,
-      );
-    });
+      this.slow = slow.sort((left, right) => right.start - left.start).slice(0, SLOW_MAX);
+    }
   }
 
-  ranking(title, rows) {
-    return rows?.length
-      ? html`<div class="panel">
-          <h2>${title}</h2>
-          <table>
-            <tbody>${rows.map(row => html`<tr><td class="mono">${row.name || '(none)'}</td><td class="number">${row.rate.toFixed(1)}/s</td></tr>`)}</tbody>
-          </table>
-        </div>`
-      : '';
+  busiest(title, column, rows) {
+    const row = ([name, rate]) =>
+      html`<tr><td class="mono">${name || '(no name)'}</td><td class="number">${measured(rate)}/s</td></tr>`;
+    const none = () => empty('activity', 'No requests', 'This list covers the last ten seconds.');
+    return panel(title, rows.length ? table(title, [column, '#Requests'], rows.map(row)) : none());
   }
 
   slowRequests() {
-    return this.slow?.length
-      ? html`<div class="panel scroll">
-          <h2>Slow requests</h2>
-          <table>
-            <thead><tr><th>Time</th><th class="number">Took</th><th>Method</th><th>Request</th><th class="number">Answer</th><th>Client</th></tr></thead>
-            <tbody>
-              ${this.slow.map(
-                one => html`<tr><td>${time(one.start)}</td><td class="number">${one.millis} ms</td><td>${one.method.split('/')[1]}</td>
-                  <td class="mono">${one.content}</td><td class="number">${size(one.responseBytes)}</td><td class="mono">${one.client}</td></tr>`,
-              )}
-            </tbody>
-          </table>
-        </div>`
-      : '';
+    const row = one => html`<tr>
+      <td class="unbroken">${clock(one.start)}</td><td>${one.member}</td><td class="number">${number(one.millis)} ms</td>
+      <td>${one.method.split('/').at(-1)}</td><td class="mono wide">${one.content}</td>
+      <td class="number">${size(one.responseBytes)}</td><td class="mono unbroken">${one.client}</td>
+    </tr>`;
+    const columns = ['Time', 'Member', '#Took', 'Method', 'Request', '#Answer', 'Client'];
+    const none = () => empty('check', 'No request was slow');
+    return panel('Slow requests', this.slow.length ? table('Slow requests', columns, this.slow.map(row)) : none());
   }
 
   render() {
-    return html`<h1>Performance</h1>
-      ${this.notice()}
-      ${this.empty ? html`<p class="quiet">The first values come ten seconds after the start of the member.</p>` : ''}
-      <div class="plots">
-        ${PLOTS.map(({title}) => html`<section class="panel"><h2>${title}</h2><div class="plot"></div></section>`)}
-        ${this.ranking('Busiest prefixes', this.top?.prefixes)} ${this.ranking('Busiest clients', this.top?.users)}
-      </div>
-      ${this.slowRequests()}`;
+    const link = ([range, [name]]) => [name, address('performance', {range}), range === this.range];
+    const chart = ({name, unit, lines}) =>
+      html`<kvorum-chart name=${name} unit=${unit} span=${RANGES[this.range][1]} .lines=${lines}></kvorum-chart>`;
+    const ranges = choices('Time range', Object.entries(RANGES).map(link));
+    return html`${heading('Performance', 'All members, measured every ten seconds.', ranges)}
+      ${this.when(this.samples, samples => html`
+        ${samples.members
+          .filter(one => !one.answers)
+          .map(one => notice('warn', `${one.name} sends no measurements, so its requests are not in the sums.`))}
+        <div class="grid">${this.charts.map(chart)}</div>
+        ${this.slow
+          ? html`<div class="grid">
+              ${this.busiest('Busiest prefixes', 'Prefix', samples.busiest('prefixes'))}
+              ${this.busiest('Busiest clients', 'Client', samples.busiest('users'))}
+            </div>
+            ${this.slowRequests()}`
+          : ''}`)}`;
   }
 }
-
-customElements.define('kvorum-performance', Performance);

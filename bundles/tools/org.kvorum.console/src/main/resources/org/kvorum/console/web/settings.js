@@ -1,31 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
+import {address, refine} from './address.js';
 import {data} from './api.js';
-import {Part} from './ui.js';
+import {Part, badge, capital, choices, empty, heading, memberChoices, panel, searchField, silentMember} from './ui.js';
 
-/** The settings with which the member runs. */
-class Settings extends Part {
-  static properties = {settings: {state: true}, filter: {state: true}};
+const RENEWAL = 10_000;
 
-  start() {
-    this.filter = '';
-    return this.run(async () => (this.settings = await data('settings', {}, this.signal)));
+/** The settings with which a member runs. */
+export default class Settings extends Part {
+  static properties = {answer: {state: true}};
+  static follows = ['cluster'];
+
+  willUpdate(changed) {
+    const {member} = this.query;
+    if (!this.hasUpdated || (changed.has('query') && changed.get('query').member !== member)) {
+      this.answer = undefined;
+      this.repeat(async signal => (this.answer = await data('settings', {member}, signal)), RENEWAL, this.anew());
+    }
+  }
+
+  row(setting) {
+    const value = text => (text === '' ? html`<span class="quiet">Not set</span>` : html`<code>${text}</code>`);
+    return html`<div class="setting" data-setting=${setting.name}>
+      <dt><code>--${setting.name}</code> ${setting.changed ? badge('info', 'Changed') : ''}
+        <p class="quiet">${capital(setting.help)}</p></dt>
+      <dd>${value(setting.value)}${setting.changed ? html`<p class="quiet">Default: ${value(setting.default)}</p>` : ''}</dd>
+    </div>`;
+  }
+
+  content({settings}) {
+    const {search = '', only} = this.query;
+    const matches = ({name, value, help}) => `--${name} ${value} ${help}`.toLowerCase().includes(search.toLowerCase());
+    const groups = Map.groupBy(settings.filter(one => matches(one) && (one.changed || !only)), one => one.group);
+    const link = (text, wanted) => [text, address('settings', {...this.query, only: wanted}), only === wanted];
+    const changed = settings.filter(one => one.changed).length;
+    return html`<div class="row toolbar">
+        ${searchField('Search settings', search, text => refine('settings', {...this.query, search: text}))}
+        ${choices('Which settings', [link(`All ${settings.length}`), link(`${changed} changed`, 'changed')])}
+      </div>
+      ${[...groups].map(([group, rows]) => panel(capital(group), html`<dl>${rows.map(row => this.row(row))}</dl>`))}
+      ${groups.size ? '' : empty('search', 'No setting matches')}`;
   }
 
   render() {
-    const rows = Object.entries(this.settings ?? {}).filter(([name, value]) => `${name} ${value}`.includes(this.filter));
-    return html`<div class="row spread">
-        <h1>Settings</h1>
-        <input type="search" placeholder="Search" aria-label="Search" @input=${event => (this.filter = event.target.value)}>
-      </div>
-      ${this.notice()}
-      <div class="panel scroll">
-        <table>
-          <thead><tr><th>Flag</th><th>Value</th></tr></thead>
-          <tbody>${rows.map(([name, value]) => html`<tr><td class="mono">--${name}</td><td class="mono">${value}</td></tr>`)}</tbody>
-        </table>
-      </div>`;
+    return html`${heading('Settings', 'The flags with which a member runs.', memberChoices('settings', this.query))}
+      ${this.when(this.answer, answer => (answer.answers ? this.content(answer) : silentMember()))}`;
   }
 }
-
-customElements.define('kvorum-settings', Settings);

@@ -1,166 +1,151 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
-import {decode, encode, member, prefixEnd, show} from './api.js';
-import {Part, ask, tell} from './ui.js';
+import {decode, encode, member, nameOf, prefixEnd, prefixRange, read} from './api.js';
+import {state} from './state.js';
+import {Part, ask, badge, empty, heading, icon, panel, table, tell} from './ui.js';
 
 const NUL = 'AA==';
+const RIGHTS = {READWRITE: 'Read and write', READ: 'Read', WRITE: 'Write'};
+
+const NAME = html`<label>Name <input name="name" required autofocus></label>`;
+const PASSWORD = html`<label>Password <input name="password" type="password" required autocomplete="new-password"></label>`;
+
+function range({key, range_end: end}) {
+  if (!end) {
+    return nameOf(key);
+  }
+  if (end === NUL) {
+    return key === NUL ? 'all keys' : `from ${nameOf(key)} on`;
+  }
+  return end === encode(prefixEnd(decode(key))) ? `${nameOf(key)}*` : `${nameOf(key)} … ${nameOf(end)}`;
+}
 
 /** Users, roles and permissions. */
-class Users extends Part {
-  static properties = {users: {state: true}, roles: {state: true}, enabled: {state: true}};
+export default class Users extends Part {
+  static properties = {all: {state: true}};
 
   start() {
-    return this.load();
+    this.load();
   }
 
-  async load() {
-    await this.run(async () => {
-      this.enabled = Boolean((await member('auth/status', {}, this.signal)).enabled);
-      const users = (await member('auth/user/list', {}, this.signal)).users ?? [];
-      const roles = (await member('auth/role/list', {}, this.signal)).roles ?? [];
-      this.users = await Promise.all(
-        users.map(async name => ({name, roles: (await member('auth/user/get', {name}, this.signal)).roles ?? []})),
-      );
-      this.roles = await Promise.all(
-        roles.map(async name => ({name, permissions: (await member('auth/role/get', {role: name}, this.signal)).perm ?? []})),
-      );
+  load() {
+    const get = (method, body) => member(`auth/${method}`, body, this.signal);
+    return this.run(async () => {
+      const [{users = []}, {roles = []}] = await Promise.all([get('user/list'), get('role/list')]);
+      this.all = {
+        users: await Promise.all(users.map(async name => ({roles: [], ...(await get('user/get', {name})), name}))),
+        roles: await Promise.all(roles.map(async name => ({perm: [], ...(await get('role/get', {role: name})), name}))),
+      };
     });
   }
 
-  async change(title, content, action, method, body, danger) {
-    const given = await ask(title, content, action, danger);
-    if (given && (await this.run(() => member(`auth/${method}`, body(given))))) {
-      tell(`${title}: done`);
-      await this.load();
+  /** Asks, and calls a method of etcd with a request that is made from the answers. */
+  async change(question, method, request = given => given) {
+    if (await ask(question, given => member(`auth/${method}`, request(given)))) {
+      tell(`${question.title}: done`);
+      // A change can end the own login, or make one necessary.
+      const {authentication} = state.session;
+      await document.querySelector('kvorum-console').identify();
+      if (state.session.valid && state.session.authentication === authentication) {
+        await this.load();
+      }
     }
   }
 
-  addUser() {
-    this.change(
-      'Add a user',
-      html`<label>Name <input name="name" required autofocus></label>
-        <label>Password <input name="password" type="password" required autocomplete="new-password"></label>`,
-      'Add',
-      'user/add',
-      given => given,
-    );
+  removal(title, method, request) {
+    const content = html`<p>This takes effect at once, also for clients that are connected.</p>`;
+    return () => this.change({title, content, action: 'Continue', danger: true}, method, () => request);
   }
 
-  password(name) {
-    this.change(
-      `New password for ${name}`,
-      html`<label>Password <input name="password" type="password" required autofocus autocomplete="new-password"></label>`,
-      'Change',
-      'user/changepw',
-      ({password}) => ({name, password}),
-    );
-  }
-
-  grantRole(user) {
-    this.change(
-      `Give ${user} a role`,
-      html`<label>Role <select name="role">${this.roles.map(role => html`<option>${role.name}</option>`)}</select></label>`,
-      'Give',
-      'user/grant',
-      ({role}) => ({user, role}),
-    );
-  }
-
-  addRole() {
-    this.change('Add a role', html`<label>Name <input name="name" required autofocus></label>`, 'Add', 'role/add', given => given);
+  grantRole({name, roles}) {
+    const others = [...new Set([...this.all.roles.map(role => role.name), 'root'])].filter(one => !roles.includes(one));
+    const content = html`<label>Role
+      <select name="role" required>${others.map(role => html`<option>${role}</option>`)}</select></label>`;
+    this.change({title: `Give ${name} a role`, content, action: 'Give'}, 'user/grant', ({role}) => ({user: name, role}));
   }
 
   grantPermission(name) {
-    this.change(
-      `Add a permission to ${name}`,
-      html`<label>Keys that begin with <input name="prefix" placeholder="all keys" autofocus></label>
-        <label>Right <select name="type"><option value="READWRITE">read and write</option><option value="READ">read</option><option value="WRITE">write</option></select></label>`,
-      'Add',
-      'role/grant',
-      ({prefix, type}) => ({name, perm: {permType: type, key: prefix ? encode(prefix) : NUL, range_end: encode(prefixEnd(new TextEncoder().encode(prefix)))}}),
+    const rights = Object.entries(RIGHTS).map(([type, text]) => html`<option value=${type}>${text}</option>`);
+    const content = html`<label>Keys that begin with <input name="prefix" placeholder="all keys" autofocus></label>
+      <label>Right <select name="type">${rights}</select></label>`;
+    this.change({title: `Add a permission to ${name}`, content, action: 'Add'}, 'role/grant', ({prefix, type}) => ({
+      name,
+      perm: {permType: type, ...prefixRange(read(prefix))},
+    }));
+  }
+
+  /** The user root keeps its role while authentication is on. */
+  isFixed(name) {
+    return name === 'root' && state.session.authentication;
+  }
+
+  chip(text, label, remove) {
+    const button = html`<button class="plain" aria-label=${label} title=${label} @click=${remove}>${icon('x')}</button>`;
+    return html`<span class="chip">${text}${remove ? button : ''}</span>`;
+  }
+
+  user(user) {
+    const {name} = user;
+    const role = one => {
+      const title = `Take the role ${one} from ${name}`;
+      const fixed = this.isFixed(name) && this.isFixed(one);
+      return this.chip(one, title, fixed ? undefined : this.removal(title, 'user/revoke', {name, role: one}));
+    };
+    const question = {title: `New password for ${name}`, content: PASSWORD, action: 'Change'};
+    return html`<tr>
+      <td><strong>${name}</strong></td>
+      <td class="wide"><div class="row">${user.roles.map(role)}</div></td>
+      <td><div class="row end unbroken">
+        <button @click=${() => this.grantRole(user)}>Give role</button>
+        <button @click=${() => this.change(question, 'user/changepw', given => ({name, ...given}))}>Password</button>
+        <button class="danger" ?disabled=${this.isFixed(name)}
+          @click=${this.removal(`Delete the user ${name}`, 'user/delete', {name})}>Delete</button>
+      </div></td>
+    </tr>`;
+  }
+
+  role({name, perm}) {
+    const permission = ({permType = 'READ', ...keys}) => {
+      const title = `Take ${range(keys)} from ${name}`;
+      const remove = name === 'root' ? undefined : this.removal(title, 'role/revoke', {role: name, ...keys});
+      return this.chip(html`${RIGHTS[permType]} <code>${range(keys)}</code>`, title, remove);
+    };
+    return html`<tr>
+      <td><strong>${name}</strong></td>
+      <td class="wide"><div class="row">${perm.map(permission)}</div></td>
+      <td><div class="row end unbroken">
+        ${name === 'root' ? '' : html`<button @click=${() => this.grantPermission(name)}>Add permission</button>`}
+        <button class="danger" ?disabled=${this.isFixed(name)}
+          @click=${this.removal(`Delete the role ${name}`, 'role/delete', {role: name})}>Delete</button>
+      </div></td>
+    </tr>`;
+  }
+
+  list(kind, columns, rows, fields, advice) {
+    const add = () => this.change({title: `Add a ${kind}`, content: fields, action: 'Add'}, `${kind}/add`);
+    const title = `${columns[0]}s`;
+    return panel(
+      title,
+      rows.length ? table(`All ${kind}s`, [...columns, '_Actions'], rows) : empty('users', `No ${kind}s`, advice),
+      html`<button @click=${add}>${icon('plus')}Add ${kind}</button>`,
     );
   }
 
-  removal(title, method, body) {
-    this.change(title, html`<p>This takes effect at once, also for clients that are connected.</p>`, 'Continue', method, () => body, true);
-  }
-
-  range({key, range_end}) {
-    const first = decode(key);
-    const all = first.length === 1 && first[0] === 0;
-    if (!range_end) {
-      return show(first);
-    }
-    if (range_end === NUL) {
-      return all ? 'all keys' : `from ${show(first)} on`;
-    }
-    return range_end === encode(prefixEnd(first)) ? `${show(first)}*` : `${show(first)} … ${show(decode(range_end))}`;
-  }
-
-  toggle() {
-    if (this.enabled) {
-      this.removal('Switch authentication off', 'disable', {});
-    } else {
-      this.change(
-        'Switch authentication on',
-        html`<p>All clients then need a user. A user <code>root</code> with the role <code>root</code> must exist.</p>`,
-        'Switch on',
-        'enable',
-        () => ({}),
-        true,
-      );
-    }
+  authentication() {
+    const content = html`<p>All clients then need a user, this console too. The user <code>root</code> with the role
+      <code>root</code> must exist.</p>`;
+    const enable = () => this.change({title: 'Switch authentication on', content, action: 'Switch on'}, 'enable');
+    return state.session.authentication
+      ? html`${badge('good', 'Authentication is on')}
+          <button @click=${this.removal('Switch authentication off', 'disable', {})}>Switch off</button>`
+      : html`${badge('warn', 'Authentication is off')}<button @click=${enable}>Switch on</button>`;
   }
 
   render() {
-    return html`<div class="row spread">
-        <h1>Users</h1>
-        <div class="row">
-          <span>Authentication is <strong>${this.enabled ? 'on' : 'off'}</strong></span>
-          <button @click=${this.toggle}>Switch ${this.enabled ? 'off' : 'on'}</button>
-        </div>
-      </div>
-      ${this.notice()}
-      <div class="panel scroll">
-        <div class="row spread"><h2>Users</h2><button @click=${this.addUser}>Add user</button></div>
-        <table>
-          <thead><tr><th>Name</th><th>Roles</th><th></th></tr></thead>
-          <tbody>
-            ${(this.users ?? []).map(
-              ({name, roles}) => html`<tr>
-                <td>${name}</td>
-                <td>${roles.map(role => html`<button title="Take this role away" @click=${() => this.removal(`Take ${role} from ${name}`, 'user/revoke', {name, role})}>${role} ✕</button> `)}</td>
-                <td><div class="row">
-                  <button @click=${() => this.grantRole(name)}>Give role</button>
-                  <button @click=${() => this.password(name)}>Password</button>
-                  <button class="danger" @click=${() => this.removal(`Delete ${name}`, 'user/delete', {name})}>Delete</button>
-                </div></td>
-              </tr>`,
-            )}
-          </tbody>
-        </table>
-      </div>
-      <div class="panel scroll">
-        <div class="row spread"><h2>Roles</h2><button @click=${this.addRole}>Add role</button></div>
-        <table>
-          <thead><tr><th>Name</th><th>Permissions</th><th></th></tr></thead>
-          <tbody>
-            ${(this.roles ?? []).map(
-              ({name, permissions}) => html`<tr>
-                <td>${name}</td>
-                <td>${permissions.map(permission => html`<button title="Remove this permission"
-                  @click=${() => this.removal(`Remove a permission of ${name}`, 'role/revoke', {role: name, key: permission.key, range_end: permission.range_end})}>
-                  ${(permission.permType ?? 'READ').toLowerCase()} <code>${this.range(permission)}</code> ✕</button> `)}</td>
-                <td><div class="row">
-                  <button @click=${() => this.grantPermission(name)}>Add permission</button>
-                  <button class="danger" @click=${() => this.removal(`Delete ${name}`, 'role/delete', {role: name})}>Delete</button>
-                </div></td>
-              </tr>`,
-            )}
-          </tbody>
-        </table>
-      </div>`;
+    return html`${heading('Users', 'Users have roles, and roles have permissions for keys.', this.authentication())}
+      ${this.when(this.all, ({users, roles}) => [
+        this.list('user', ['User', 'Roles'], users.map(user => this.user(user)), [NAME, PASSWORD], 'Begin with root.'),
+        this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'The role root needs none.'),
+      ])}`;
   }
 }
-
-customElements.define('kvorum-users', Users);

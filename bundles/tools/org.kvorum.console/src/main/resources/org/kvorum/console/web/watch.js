@@ -1,121 +1,150 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
-import {decode, encode, prefixEnd, read, show, stream} from './api.js';
-import {Part, number, pause} from './ui.js';
+import {address, go} from './address.js';
+import {compare, decode, nameOf, prefixEnd, prefixRange, read, stream} from './api.js';
+import {may, state} from './state.js';
+import {Part, badge, count, empty, fieldsOf, heading, icon, keyLink, loading, number, panel, pause} from './ui.js';
+import {revisionLink, table, time} from './ui.js';
 import {preview} from './value.js';
+import {timesOf} from './versions.js';
 
-const EVENTS_MAX = 500;
-const SECONDS = 10;
+const EVENTS_MAX = 200;
+/** The list changes at most this often, so that it can be read, and many changes cost little. */
+const DRAWING_MILLIS = 250;
 
-/** A live list of the changes below a prefix. */
-class Watch extends Part {
-  static properties = {events: {state: true}, running: {state: true}, filter: {state: true}, total: {state: true}, rate: {state: true}};
+/** The changes below a `prefix`: from now on, `from` a revision on, or those of one `revision`. */
+export default class Watch extends Part {
+  static properties = {rows: {state: true}, total: {state: true}, phase: {state: true}};
 
-  constructor() {
-    super();
-    this.events = [];
-    this.filter = '';
-    this.total = 0;
-    this.rate = 0;
+  willUpdate(changed) {
+    if (changed.has('query')) {
+      const {prefix = '', from, revision} = this.query;
+      this.request = {...prefixRange(read(prefix)), start_revision: Number(revision ?? from) || undefined};
+      this.rows = [];
+      this.arrived = [];
+      this.total = 0;
+      this.follow();
+    }
   }
 
-  start() {
-    let before = this.total;
-    const timer = setInterval(() => {
-      this.rate = (this.total - before) / SECONDS;
-      before = this.total;
-    }, SECONDS * 1000);
-    this.signal.addEventListener('abort', () => {
-      clearInterval(timer);
-      this.pause();
-    });
-  }
-
-  pause() {
-    this.call?.abort();
-    this.running = false;
-  }
-
-  async follow(event) {
-    event.preventDefault();
-    const form = new FormData(event.target);
-    this.pause();
-    this.call = new AbortController();
-    const {signal} = this.call;
-    const prefix = read(form.get('prefix'));
-    const request = {
-      key: encode(prefix.length ? prefix : new Uint8Array(1)),
-      range_end: encode(prefixEnd(prefix)),
-      start_revision: Number(form.get('revision')) || undefined,
-    };
-    this.running = true;
-    while (!signal.aborted) {
+  /** Goes on after the last change that was received, also after a lost connection. */
+  async follow() {
+    const signal = this.anew();
+    this.phase = may.readPrefix(read(this.query.prefix ?? '')) ? 'connecting' : 'forbidden';
+    while (!signal.aborted && (this.phase === 'connecting' || this.phase === 'running')) {
       try {
-        await this.receive(request, signal);
-        this.lost = '';
+        await this.receive(signal);
       } catch (failure) {
-        this.lost = signal.aborted ? '' : failure.message;
-        if (failure.status !== 0 && !(failure instanceof TypeError)) {
-          break;
+        if (!signal.aborted) {
+          this.lost = failure.message;
+          this.phase = failure.status === 0 ? 'connecting' : 'failed';
         }
-        // the connection is lost: continue after the last change
-        await pause(1000);
       }
-    }
-    if (!signal.aborted) {
-      this.running = false;
+      await pause(1000);
     }
   }
 
-  async receive(request, signal) {
-    for await (const answer of stream('watch', {create_request: request}, signal)) {
+  async receive(signal) {
+    const only = Number(this.query.revision);
+    let present;
+    for await (const answer of stream('watch', {create_request: this.request}, signal)) {
       if (answer.canceled) {
-        throw new Error(answer.cancel_reason || `The history before revision ${answer.compact_revision} is compacted.`);
+        const compacted = `The history before revision ${number(answer.compact_revision)} is compacted.`;
+        throw new Error(answer.compact_revision ? compacted : answer.cancel_reason);
       }
+      present ??= Number(answer.header.revision);
+      this.request.start_revision ??= present + 1;
+      this.phase = 'running';
       this.lost = '';
       const events = answer.events ?? [];
-      request.start_revision = Number(events.at(-1)?.kv.mod_revision ?? answer.header.revision) + 1;
-      this.total += events.length;
-      const lines = events.map(({type, kv}) => ({
-        revision: kv.mod_revision,
-        change: type === 'DELETE' ? 'deleted' : kv.version === '1' ? 'created' : 'changed',
-        key: show(decode(kv.key)),
-        value: preview(decode(kv.value)),
-      }));
-      this.events = [...lines.toReversed(), ...this.events].slice(0, EVENTS_MAX);
+      for (const {type, kv} of events.filter(event => !only || Number(event.kv.mod_revision) === only)) {
+        this.request.start_revision = Number(kv.mod_revision) + 1;
+        // Only a new change arrives when it happens.
+        this.arrived.push({type, kv, time: kv.mod_revision > present ? time(Date.now()) : undefined});
+        this.total++;
+      }
+      this.arrived = this.arrived.slice(-EVENTS_MAX);
+      this.drawing ??= this.run(() => this.draw()).finally(() => (this.drawing = undefined));
+      if (only && events.length) {
+        this.phase = 'complete';
+        return;
+      }
     }
   }
 
-  line({revision, change, key, value}) {
-    return html`<tr>
-      <td class="number">${number(revision)}</td>
-      <td class=${change === 'deleted' ? 'bad' : 'good'}>${change}</td>
-      <td class="mono">${key}</td>
-      <td><pre>${value}</pre></td>
+  async draw() {
+    while (this.arrived.length) {
+      const {request} = this;
+      const events = this.arrived.splice(0).reverse();
+      const past = events.filter(event => !event.time).map(event => event.kv.mod_revision);
+      const times = past.length ? await timesOf(past, this.signal) : {};
+      const row = async ({type, kv, time}) => ({
+        time: time ?? times[kv.mod_revision] ?? '–',
+        revision: kv.mod_revision,
+        change: type === 'DELETE' ? ['bad', 'Deleted'] : kv.version === '1' ? ['good', 'Created'] : ['info', 'Changed'],
+        name: nameOf(kv.key),
+        // The link of a deletion leads to the value that was lost.
+        shownAt: type === 'DELETE' ? kv.mod_revision - 1 : kv.mod_revision,
+        value: type === 'DELETE' ? '' : await preview(decode(kv.value), decode(kv.key)),
+      });
+      const rows = await Promise.all(events.map(row));
+      if (request === this.request) {
+        this.rows = [...rows, ...this.rows].slice(0, EVENTS_MAX);
+      }
+      await pause(DRAWING_MILLIS);
+    }
+  }
+
+  halt() {
+    this.anew();
+    this.phase = 'paused';
+  }
+
+  /** Offers the prefixes that the user may read. */
+  forbidden() {
+    const prefixes = state.session.permissions
+      .filter(({key, end, read}) => read && compare(prefixEnd(decode(key)), decode(end)) === 0)
+      .map(({key}) => nameOf(key));
+    const links = prefixes.map(prefix => html` <a href=${address('watch', {...this.query, prefix})}>${prefix}</a>`);
+    return empty('lock', 'Your user may not read all of these keys', html`Choose a longer prefix. ${links}`);
+  }
+
+  list() {
+    const row = one => html`<tr>
+      <td class="unbroken quiet">${one.time.replace(time(Date.now()).slice(0, 11), '')}</td>
+      <td class="number">${revisionLink(one.revision)}</td>
+      <td>${badge(...one.change)}</td>
+      <td class="half">${keyLink(one.name, one.shownAt)}</td>
+      <td class="half">${one.value}</td>
     </tr>`;
+    if (this.rows.length) {
+      return table('Changes', ['Time', '#Revision', 'Change', 'Key', 'Value'], this.rows.map(row));
+    }
+    if (this.phase === 'forbidden') {
+      return this.forbidden();
+    }
+    if (this.phase === 'running' && !this.total) {
+      return empty('radio', 'Waiting for changes', 'They appear here as they happen.');
+    }
+    return this.phase === 'connecting' || this.total ? loading() : empty('inbox', 'No changes');
   }
 
   render() {
-    const shown = this.filter ? this.events.filter(({key}) => key.includes(this.filter)) : this.events;
-    return html`<h1>Watch</h1>
-      ${this.notice()}
-      <form class="panel row" @submit=${this.follow}>
-        <label>Keys that begin with <input name="prefix" placeholder="all keys"></label>
-        <label>From revision <input name="revision" type="number" min="1" placeholder="now"></label>
-        <button class="main" id="start">${this.running ? 'Start again' : 'Start'}</button>
-        <button type="button" ?disabled=${!this.running} @click=${this.pause}>Pause</button>
-        <button type="button" @click=${() => (this.events = [])}>Clear</button>
-        <label>Show only keys with <input @input=${event => (this.filter = event.target.value)}></label>
-        <span class="quiet" role="status">${number(this.total)} changes, ${this.rate.toFixed(1)}/s</span>
+    const {prefix = '', from = '', revision} = this.query;
+    const button = (picture, text, click) => html`<button @click=${click}>${icon(picture)}${text}</button>`;
+    const controls = {
+      running: [badge('good', 'Live'), button('pause', 'Pause', this.halt)],
+      paused: [badge('', 'Paused'), button('play', 'Continue', this.follow)],
+    };
+    const newest = this.total > EVENTS_MAX ? `, of which these are the last ${EVENTS_MAX}` : '';
+    return html`${heading('Watch', revision ? `The changes of revision ${revision}.` : 'Changes, as they happen.')}
+      <form class="row fields toolbar" @submit=${event => go('watch', fieldsOf(event))}>
+        <label class="grow">Keys that begin with
+          <input name="prefix" class="mono" placeholder="all keys" .value=${prefix}></label>
+        <label>From revision <input name="from" type="number" min="1" placeholder="now" .value=${revision ?? from}></label>
+        <button class="main">Watch</button>
       </form>
-      <div class="panel scroll">
-        <table>
-          <thead><tr><th class="number">Revision</th><th>Change</th><th>Key</th><th>Value</th></tr></thead>
-          <tbody>${shown.map(event => this.line(event))}</tbody>
-        </table>
-        ${shown.length ? '' : html`<p class="quiet">${this.running ? 'Waiting for changes…' : 'Press Start.'}</p>`}
-      </div>`;
+      ${this.notice()}
+      ${panel(count(this.total, 'change') + newest, this.list(), controls[this.phase])}`;
   }
 }
-
-customElements.define('kvorum-watch', Watch);

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+import {html} from 'lit';
+import {data, decode, stream} from './api.js';
+import {state} from './state.js';
+import {Part, ago, badge, bar, capital, clock, count, empty, heading, icon, measured, notice, number} from './ui.js';
+import {panel, save, size, table, tell, tile, time} from './ui.js';
+import './undo.js';
+
+const RENEWAL = 5000;
+const IMAGES_MAX = 10;
+
+/** The moments that can be reached, a snapshot as a file, and the undo of a prefix. */
+export default class Backups extends Part {
+  static properties = {backup: {state: true}, received: {state: true}};
+
+  start() {
+    this.repeat(async signal => (this.backup = await data('backups', {}, signal)), RENEWAL);
+  }
+
+  /** Saves nothing unless the database has come to its end, followed by its hash. */
+  async download() {
+    this.received = {bytes: 0, fraction: 0};
+    await this.run(async () => {
+      const parts = [];
+      let ends = 0;
+      for await (const {blob, remaining_bytes: rest = 0} of stream('maintenance/snapshot', {}, this.signal)) {
+        // The browser keeps large blobs on its disk.
+        parts.push(new Blob([decode(blob)]));
+        const bytes = this.received.bytes + parts.at(-1).size;
+        this.received = {bytes, fraction: bytes / (bytes + Number(rest))};
+        ends += Number(rest) ? 0 : 1;
+      }
+      if (ends < 2) {
+        throw new Error('The snapshot is not complete, so it was not saved. Try again.');
+      }
+      save(`snapshot-${time(Date.now()).replace(/[ :]/g, '-')}.db`, parts);
+      tell(`Saved a snapshot of ${size(this.received.bytes)}`);
+    });
+    this.received = undefined;
+  }
+
+  tiles({target, writer, lagMillis, lastImage, lastProof, problems}) {
+    const now = state.health?.now ?? Date.now();
+    const moment = (picture, name, millis) =>
+      tile(picture, name, millis ? capital(ago(millis, now)) : 'Not yet', millis ? time(millis) : '');
+    const lag = lagMillis ? `${measured(lagMillis / 1000)} s behind` : problems.length ? 'Fails' : 'Up to date';
+    return html`<dl class="tiles">
+      ${tile('archive', 'Continuous backup', writer ? lag : 'No writer',
+        html`${writer ? `${writer} writes to` : ''} <code>${target}</code>`, problems.length || !writer ? 'bad' : '')}
+      ${moment('database', 'Last image', lastImage)}
+      ${moment('shield-check', 'Last proof', lastProof)}
+    </dl>`;
+  }
+
+  /** A picture of a timeline: a band for the moments that can be reached, and a mark for each image. */
+  band({spans, images}, from, to) {
+    const percent = millis => (100 * (millis - from)) / Math.max(1, to - from);
+    const place = (begin, end) => `left: ${percent(begin)}%; right: ${100 - percent(end)}%`;
+    return html`<div class="band" aria-hidden="true">
+      ${spans.map(span => html`<span class="span" .style=${place(span.from, span.to)}></span>`)}
+      ${images.map(image => html`<span class="image" .style=${`left: ${percent(image.time)}%`}></span>`)}
+    </div>`;
+  }
+
+  moments({timelines, history, unreadable}) {
+    const all = timelines.flatMap(({spans, images}) => [
+      ...spans.flatMap(span => [span.from, span.to]),
+      ...images.map(image => image.time),
+    ]);
+    const [from, to] = [Math.min(...all), Math.max(...all)];
+    const row = (source, span, picture) => html`<tr>
+      <td class="unbroken">${source}</td>
+      <td class="unbroken">${span.from ? time(span.from) : 'Not known'}</td>
+      <td class="unbroken">${span.to ? time(span.to) : 'Now'}</td>
+      <td class="number">${number(span.firstRevision)} to ${number(span.lastRevision)}</td>
+      <td class="wide">${picture}</td>
+    </tr>`;
+    const rows = timelines.flatMap(timeline => {
+      const name = html`<span title=${timeline.id}>${timeline.current ? 'Backup' : 'Backup of another history'}</span>`;
+      const within = span => timeline.images.filter(image => image.time >= span.from && image.time <= span.to);
+      return timeline.spans.map(span => row(name, span, this.band({spans: [span], images: within(span)}, from, to)));
+    });
+    const columns = ['Source', 'From', 'To', '#Revisions', '_Picture'];
+    return html`${unreadable ? notice('bad', unreadable) : ''}
+      ${panel('Moments that can be reached', table('Moments', columns, [row('History of the cluster', history), rows]))}`;
+  }
+
+  images({timelines}) {
+    const images = timelines.flatMap(timeline => timeline.images).sort((left, right) => right.time - left.time);
+    const row = image => html`<tr>
+      <td class="unbroken">${time(image.time)}</td><td class="number">${number(image.revision)}</td>
+      <td class="number">${size(image.bytes)}</td>
+      <td class="wide">${image.proven ? badge('good', `Restored at ${clock(image.proven)}`) : badge('', 'Not tested')}</td>
+    </tr>`;
+    return panel(
+      images.length > IMAGES_MAX ? `The newest of ${count(images.length, 'image')}` : 'Images',
+      images.length
+        ? table('Images', ['Time', '#Revision', '#Size', 'Proof'], images.slice(0, IMAGES_MAX).map(row))
+        : empty('database', 'No image yet', 'The first one follows the start of the backup.'),
+    );
+  }
+
+  render() {
+    const {received} = this;
+    const download = received
+      ? html`<span class="progress">Received ${size(received.bytes)}${bar('The received part', received.fraction)}</span>`
+      : html`<button @click=${this.download}>${icon('download')}Download a snapshot</button>`;
+    const off = html`No member has <code>--backup-to</code>, so only the history since the last compaction can be
+      reached, and only while the cluster lives.`;
+    return html`${heading('Backups', 'The way back, for a prefix or for the whole cluster.', download)}
+      ${this.when(this.backup, backup => html`
+        ${backup.target ? this.tiles(backup) : notice('warn', off)}
+        ${backup.problems.map(problem => notice('bad', problem))}
+        ${this.moments(backup)}
+        <kvorum-undo .query=${this.query}></kvorum-undo>
+        ${backup.target ? this.images(backup) : ''}`)}`;
+  }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+import {html} from 'lit';
+import {address} from './address.js';
+import {action, decimal, member} from './api.js';
+import {condition, lag, role, space} from './roster.js';
+import {may, memberName, state} from './state.js';
+import {Part, ask, count, empty, facts, heading, icon, notice, number, panel, revisionLink, size, tell} from './ui.js';
+
+const ALARMS = {1: 'NOSPACE', 2: 'CORRUPT'};
+/** How many revisions a compaction leaves, unless another number is typed. */
+const HISTORY = 10000;
+
+/** The members, or the one with the `id` in the address, and the actions on them. */
+export default class Members extends Part {
+  static follows = ['cluster', 'health'];
+
+  add() {
+    const content = html`<p>The new member gets its place at once. Start it afterwards with
+        <code>--initial-cluster-state existing</code>.</p>
+      <label>Its peer URLs, separated by commas <input name="urls" required placeholder="https://host:2380"></label>
+      <label class="line"><input type="checkbox" name="learner" checked>As a learner, which votes later (safer)</label>`;
+    ask({title: 'Add a member', content, action: 'Add'}, async ({urls, learner}) => {
+      await member('cluster/member/add', {peerURLs: urls.split(',').map(url => url.trim()), isLearner: !!learner});
+      tell('The member is added');
+    });
+  }
+
+  expel({id}) {
+    const voters = state.cluster.members.filter(one => !one.learner && one.id !== id).length;
+    const content = html`<p>The member leaves the cluster for good, and stops. Its data cannot be used again.
+      Afterwards, the cluster needs ${Math.floor(voters / 2) + 1} of ${count(voters, 'voter')}.</p>`;
+    const name = memberName(id);
+    ask({title: `Remove ${name}`, content, action: 'Remove', danger: true}, async () => {
+      await member('cluster/member/remove', {ID: decimal(id)});
+      tell(`${name} is removed`);
+    });
+  }
+
+  promote({id, name}) {
+    const content = html`<p>The learner gets a vote. It must have caught up for that.</p>`;
+    ask({title: `Promote ${name}`, content, action: 'Promote'}, async () => {
+      await member('cluster/member/promote', {ID: decimal(id)});
+      tell(`${name} votes`);
+    });
+  }
+
+  lead({id, name}) {
+    const content = html`<p>Writes wait for a moment. Nothing is lost.</p>`;
+    ask({title: `Make ${name} the leader`, content, action: 'Move leadership'}, async () => {
+      await action('lead', {target: id});
+      tell(`${name} leads`);
+    });
+  }
+
+  defragment({id, name}) {
+    const content = html`<p>Gives the free space in the database back to the disk. Reads and writes go on.</p>`;
+    ask({title: `Defragment ${name}`, content, action: 'Defragment'}, async () => {
+      await action('defragment', {member: id});
+      tell(`${name} is defragmented`);
+    });
+  }
+
+  compact() {
+    const {compacted, revision} = state.cluster;
+    const least = Math.max(0, compacted) + 1;
+    const content = html`<p>Deletes the older values of all keys before a revision, on all members. Watches, and an undo
+        without a backup, then no longer reach them.</p>
+      <label>Revision <input name="revision" type="number" required min=${least} max=${revision}
+        value=${Math.max(least, revision - HISTORY)}></label>`;
+    ask({title: 'Compact the history', content, action: 'Compact', danger: true}, async given => {
+      await member('kv/compaction', given);
+      tell(`The history begins at revision ${number(given.revision)}`);
+    });
+  }
+
+  alarm(alarm) {
+    const name = ALARMS[alarm.alarm];
+    const content = html`<p>The cluster accepts writes again. If the reason remains, the alarm comes back.</p>`;
+    const disarm = () =>
+      ask({title: `Disarm ${name}`, content, action: 'Disarm'}, () =>
+        member('maintenance/alarm', {action: 'DEACTIVATE', memberID: decimal(alarm.member), alarm: name}),
+      );
+    return notice(
+      'bad',
+      `${memberName(alarm.member)} has raised the alarm ${name}, so writes are refused.`,
+      may.administer ? html`<button @click=${disarm}>Disarm</button>` : '',
+    );
+  }
+
+  actions(one) {
+    const {leader, members} = state.cluster;
+    const button = (offered, text, click, style = '') =>
+      offered ? html`<button class=${style} @click=${() => click.call(this, one)}>${text}</button>` : '';
+    const lastVoter = !one.learner && members.filter(other => !other.learner).length === 1;
+    return html`<div class="foot">
+      ${button(leader && leader !== one.id && one.answers && !one.learner, 'Make leader', this.lead)}
+      ${button(leader && one.learner && one.name, 'Promote', this.promote)}
+      ${button(one.answers, 'Defragment', this.defragment)}
+      ${button(leader && !lastVoter, 'Remove', this.expel, 'danger')}
+    </div>`;
+  }
+
+  card(one) {
+    const urls = text => (text ? text.split(' ').map(url => html`<div class="mono">${url}</div>`) : '–');
+    const version = state.health?.members.find(other => other.id === one.id)?.version;
+    const page = (name, text) => html`<a href=${address(name, {member: one.id})}>${text}</a>`;
+    return html`<section class="panel member" data-member=${one.name}>
+      <div class="head">
+        <h2><a href=${address('members', {id: one.id})}>${one.name || one.id}</a>
+          ${one.id === state.cluster.self ? html`<span class="quiet small">this console</span>` : ''}</h2>
+        ${condition(one)}
+      </div>
+      ${facts([
+        ['Role', role(one)],
+        ['Log', lag(one)],
+        ['Database', space(one)],
+        ['In use', one.answers ? size(one.sizeInUse) : '–'],
+        ['Version', version ?? '–'],
+        ['Id', html`<code>${one.id}</code>`],
+        ['For clients', urls(one.clientUrls)],
+        ['For peers', urls(one.peerUrls)],
+        may.administer && one.answers && ['More', html`${page('platform', 'Platform')} · ${page('settings', 'Settings')}`],
+      ])}
+      ${may.administer ? this.actions(one) : ''}
+    </section>`;
+  }
+
+  cluster({cluster, clusterVersion, term, revision, compacted}) {
+    const offered = may.administer && compacted < revision;
+    return panel(
+      'Cluster',
+      facts([
+        ['Id', html`<code>${cluster}</code>`],
+        ['Version', clusterVersion || '–'],
+        ['Term', number(term)],
+        ['Revision', revisionLink(revision)],
+        ['History', compacted > 0 ? `Since revision ${number(compacted)}` : 'Complete'],
+      ]),
+      offered ? html`<button @click=${this.compact}>Compact</button>` : '',
+    );
+  }
+
+  render() {
+    const {id} = this.query;
+    const add = html`<button class="main" @click=${this.add}>${icon('plus')}Add member</button>`;
+    const all = html`<a class="button" href=${address('members')}>All members</a>`;
+    return html`${heading('Members', 'Each action works from the console of any member.', id ? all : may.administer ? add : '')}
+      ${this.when(state.cluster, cluster => {
+        const shown = cluster.members.filter(one => !id || one.id === id);
+        return html`${cluster.alarms.map(alarm => this.alarm(alarm))}
+          ${shown.length
+            ? html`<div class="grid cards">${shown.map(one => this.card(one))}</div>`
+            : empty('server', 'There is no such member', 'It may have been removed or replaced.')}
+          ${id ? '' : this.cluster(cluster)}`;
+      })}`;
+  }
+}

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+import {html, svg} from 'lit';
+import {address} from './address.js';
+import './chart.js';
+import {condition, conditionOf, lag, role, space} from './roster.js';
+import {RENEWAL, colorAt, readSamples} from './samples.js';
+import {memberName, state} from './state.js';
+import {Part, ago, capital, clock, count, duration, empty, icon, loading, notice, number} from './ui.js';
+import {panel, size, table, tile, time} from './ui.js';
+import {verdictOf} from './verdict.js';
+
+const SECONDS = 600;
+const DAY = 86400;
+const YEAR = 365 * DAY;
+const EVENTS_AT_FIRST = 6;
+const SEVERITIES = {critical: 'bad', warning: 'warn', note: 'info'};
+const EVENTS = {
+  leader: 'crown',
+  repair: 'wrench',
+  compaction: 'history',
+  alarm: 'triangle-alert',
+  member: 'server',
+  backup: 'archive',
+};
+
+/** Is the cluster well? The answer of doctor, and what has happened lately. */
+export default class Overview extends Part {
+  static properties = {samples: {state: true}, allEvents: {state: true}};
+  static follows = ['cluster', 'health'];
+
+  start() {
+    const renew = async signal => {
+      const samples = await readSamples(SECONDS, signal);
+      this.samples = {requests: samples.byKind(), writes: samples.byMember(['write p99'])};
+    };
+    this.repeat(renew, RENEWAL);
+  }
+
+  /** A ring with one part for each voter, in the colour of its condition. */
+  ring() {
+    const voters = state.cluster?.members.filter(one => !one.learner) ?? [];
+    const working = voters.filter(one => conditionOf(one).tone === 'good').length;
+    const gap = voters.length > 1 ? 22 : 0;
+    const part = (one, index) => svg`<circle class=${conditionOf(one).tone} r="40" pathLength="360"
+      stroke-dasharray="${360 / voters.length - gap} 360"
+      transform="rotate(${(360 * index) / voters.length + gap / 2 - 90})"></circle>`;
+    const known = state.health && voters.length;
+    return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
+      aria-label=${known ? `${working} of ${count(voters.length, 'voter')} work` : 'The voters are not known'}>
+      ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
+      <text y="4">${known ? `${working}/${voters.length}` : '…'}</text>
+      <text y="19" class="small">voters</text>
+    </svg>`;
+  }
+
+  verdict() {
+    const {health} = state;
+    const unknown = this.lost ? 'The state of the cluster is unknown.' : 'Checking the cluster…';
+    const [, first, rest] = /^(.*?)(?:(?<=\.) (.*))?$/s.exec(health?.summary ?? unknown);
+    return html`<section class="hero ${verdictOf(health, this.lost).tone}">
+      ${this.ring()}
+      <div aria-live="polite"><h1 id="verdict">${first}</h1><p>${health ? rest : this.lost}</p></div>
+    </section>`;
+  }
+
+  toleranceTile({failuresTolerated, verdict}) {
+    const text = failuresTolerated
+      ? `${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes go on`
+      : verdict === 'majority-lost' ? 'The majority is lost' : 'The next failure stops writes';
+    return tile('shield-check', 'Failures tolerated', failuresTolerated, text, failuresTolerated ? '' : 'warn');
+  }
+
+  backupTile({backup, now}) {
+    const shown = (value, text, tone) => tile('archive', 'Last proven backup', value, text, tone);
+    if (!backup) {
+      return shown('None', html`No member has <code>--backup-to</code>`, 'warn');
+    }
+    const age = backup.lastProof ? capital(ago(backup.lastProof, now)) : 'Not yet';
+    return backup.problems.length
+      ? shown(age, `The backup has ${count(backup.problems.length, 'problem')}`, 'bad')
+      : shown(age, backup.lastProof ? 'Restored in a test, and whole' : 'No test has restored it so far');
+  }
+
+  spaceTile({space}) {
+    const shown = (value, text, tone) => tile('hard-drive', 'Space runs out', value, text, tone);
+    if (!space) {
+      return shown('Unknown', 'No member has measured it yet');
+    }
+    const seconds = space.secondsUntilFull;
+    const left = `${size(space.freeBytes)} of ${space.limit} left on ${space.member}`;
+    if (seconds === undefined || seconds > YEAR) {
+      return shown(seconds === undefined ? 'No growth' : 'Not in a year', left);
+    }
+    return seconds ? shown(`In ${duration(seconds)}`, left, seconds < DAY ? 'warn' : '') : shown('Now', left, 'bad');
+  }
+
+  leaderTile({leader, term, revision}) {
+    const name = html`<span id="leader">${leader ? memberName(leader) : 'none'}</span>`;
+    return tile('crown', 'Leader', name, `Term ${number(term)}, revision ${number(revision)}`, leader ? '' : 'bad');
+  }
+
+  finding({severity, where, problem, advice}) {
+    const text = html`${where ? html`<strong>${where}:</strong> ` : ''}${problem}<p class="quiet">${advice}</p>`;
+    return notice(SEVERITIES[severity], text);
+  }
+
+  members({members, keys, leases}) {
+    const row = (one, index) => html`<tr data-member=${one.name}>
+      <td class="unbroken"><span class="dot" .style=${`color: var(${colorAt(index)})`}></span>
+        <a href=${address('members', {id: one.id})}>${one.name || one.id}</a></td>
+      <td>${condition(one)}</td>
+      <td>${role(one)}</td>
+      <td class="unbroken">${lag(one)}</td>
+      <td class="unbroken">${space(one)}</td>
+    </tr>`;
+    return panel(
+      'Members',
+      table('Members', ['Member', 'State', 'Role', 'Log', 'Database'], members.map(row)),
+      html`<span class="quiet small" id="totals">${count(keys, 'key')}, ${count(leases, 'lease')}</span>`,
+    );
+  }
+
+  timeline({events, now}) {
+    if (!events.length) {
+      return empty('clock', 'Nothing has happened', 'Leaders, repairs, compactions and alarms appear here.');
+    }
+    const entry = event => html`<li class=${event.bad ? 'bad' : ''}>
+      <span class="mark">${icon(EVENTS[event.kind] ?? 'info')}</span>
+      <div>${event.text}<time title=${time(event.time)}>${ago(event.time, now)} · ${clock(event.time)}</time></div>
+    </li>`;
+    const cut = !this.allEvents && events.length > EVENTS_AT_FIRST;
+    return html`<ol class="timeline">${(cut ? events.slice(0, EVENTS_AT_FIRST) : events).map(entry)}</ol>
+      ${cut ? html`<div class="foot"><button @click=${() => (this.allEvents = true)}>Show all</button></div>` : ''}`;
+  }
+
+  render() {
+    const {cluster, health} = state;
+    if (!cluster) {
+      return html`${this.verdict()}${this.lost ? '' : loading()}`;
+    }
+    const chart = (name, unit, lines) =>
+      html`<kvorum-chart name=${name} unit=${unit} span=${SECONDS} .lines=${lines}></kvorum-chart>`;
+    return html`${this.verdict()}
+      <dl class="tiles">
+        ${health ? [this.toleranceTile(health), this.backupTile(health), this.spaceTile(health)] : ''}
+        ${this.leaderTile(cluster)}
+      </dl>
+      ${health?.findings.map(finding => this.finding(finding))}
+      <div class="overview">
+        <div class="stack">
+          ${this.members(cluster)}
+          ${this.when(this.samples, ({requests, writes}) => html`<div class="grid">
+            ${chart('Requests', 'rate', requests)}${chart('Time of a write, p99', 'millis', writes)}
+          </div>`)}
+        </div>
+        ${panel('Timeline', health ? this.timeline(health) : loading())}
+      </div>`;
+  }
+}

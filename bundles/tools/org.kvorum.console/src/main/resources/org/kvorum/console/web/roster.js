@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways to show a member, which the overview and the page of the members share.
+import {html} from 'lit';
+import {state} from './state.js';
+import {badge, bar, capital, count, icon, size} from './ui.js';
+
+const NEARLY_FULL = 0.8;
+const TONES = {healthy: 'good', connected: 'good', waiting: 'warn', repairing: 'warn', leaderless: 'warn'};
+
+/** Returns the condition of a member as a word and a tone. Doctor's word counts, but it may be some seconds old. */
+export function conditionOf(one) {
+  const found = state.health?.members.find(other => other.id === one.id)?.state;
+  if (!one.name) {
+    return {word: 'Not started', tone: 'warn'};
+  }
+  if (!found || (found === 'down' && one.answers)) {
+    return {word: 'Checking…', tone: ''};
+  }
+  return {word: capital(found.replace('-', ' ')), tone: TONES[found] ?? 'bad'};
+}
+
+export function condition(one) {
+  const {word, tone} = conditionOf(one);
+  return badge(tone, word);
+}
+
+export const role = one =>
+  one.id === state.cluster.leader
+    ? html`<span class="leader">${icon('crown')}Leader</span>`
+    : one.learner ? 'Learner' : one.answers ? 'Follower' : 'Voter';
+
+export const lag = ({behind}) =>
+  behind === undefined ? '–' : behind ? `${count(behind, 'entry', 'entries')} behind` : 'Up to date';
+
+/** The bar and its text show the same two numbers. */
+export function space(one) {
+  if (one.size === undefined) {
+    return '–';
+  }
+  if (!(one.quota > 0)) {
+    return html`${size(one.size)} <span class="quiet">without a quota</span>`;
+  }
+  const part = one.size / one.quota;
+  return html`${size(one.size)} <span class="quiet">of ${size(one.quota)} quota</span>
+    ${bar(`The used part of the quota of ${one.name}`, part, part > NEARLY_FULL ? 'warn' : '')}`;
+}
