@@ -70,6 +70,7 @@
     <protobuf.version>4.36.2</protobuf.version>
     <guava.version>33.6.0-jre</guava.version>
     <selenium.version>4.53.0</selenium.version>
+    <axe.version>4.11.1</axe.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry.proto.version>1.9.0-alpha</opentelemetry.proto.version>
     <gson.version>2.14.0</gson.version>
@@ -198,6 +199,11 @@
         <groupId>org.seleniumhq.selenium</groupId>
         <artifactId>selenium-support</artifactId>
         <version>${selenium.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>selenium</artifactId>
+        <version>${axe.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

@@ -92,7 +92,7 @@ export default class Users extends Part {
       return this.chip(one, title, fixed ? undefined : this.removal(title, 'user/revoke', {name, role: one}));
     };
     const question = {title: `New password for ${name}`, content: PASSWORD, action: 'Change'};
-    return html`<tr>
+    return html`<tr data-user=${name}>
       <td><strong>${name}</strong></td>
       <td class="wide"><div class="row">${user.roles.map(role)}</div></td>
       <td><div class="row end unbroken">

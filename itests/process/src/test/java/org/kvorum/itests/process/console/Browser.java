@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.process.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,15 +15,13 @@ import java.util.Objects;
 import java.util.logging.Level;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Assumptions;
-import org.kvorum.itests.process.MemberProcess;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Dimension;
-import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.support.ui.WebDriverWait;
@@ -30,6 +30,7 @@ import org.openqa.selenium.support.ui.WebDriverWait;
 final class Browser implements AutoCloseable {
     private static final List<String> PROGRAMS = List.of("/usr/bin/chromium", "/usr/bin/chromedriver");
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("kvorum.patience", 120));
+    private static final Duration POLL = Duration.ofMillis(100);
 
     private final ChromeDriver driver;
 
@@ -39,6 +40,37 @@ final class Browser implements AutoCloseable {
 
     /** Starts a browser. Skips the test if none is installed. */
     static Browser start() {
+        return start(Map.of(), Map.of());
+    }
+
+    /**
+     * Starts a browser that trusts an authority and has a client certificate. It does what the documentation tells a
+     * person to do, and presents the certificate without a question.
+     *
+     * @param home an empty directory
+     */
+    static Browser withCertificate(Path home, Path authority, Path certificate, Path key) throws Exception {
+        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/pk12util")), "install Debian's libnss3-tools");
+        var script = """
+                mkdir -p .pki/nssdb
+                certutil -d sql:.pki/nssdb -N --empty-password
+                certutil -d sql:.pki/nssdb -A -n authority -t C,, -i "$1"
+                openssl pkcs12 -export -in "$2" -inkey "$3" -out client.p12 -passout pass:unused
+                pk12util -d sql:.pki/nssdb -i client.p12 -W unused
+                """;
+        var tools = new ProcessBuilder("sh", "-ec", script, "sh", authority + "", certificate + "", key + "")
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(tools.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(tools.waitFor()).as(output).isZero();
+        var always = Map.of("*,*", Map.of("setting", Map.of("filters", List.of(Map.of()))));
+        return start(
+                Map.of("HOME", home.toString()),
+                Map.of("profile.content_settings.exceptions.auto_select_certificate", always));
+    }
+
+    private static Browser start(Map<String, String> variables, Map<String, Object> preferences) {
         Assumptions.assumeTrue(
                 PROGRAMS.stream().allMatch(program -> Files.isExecutable(Path.of(program))),
                 "no browser: install Debian's packages chromium and chromium-driver");
@@ -54,15 +86,61 @@ final class Browser implements AutoCloseable {
                         "--disable-background-networking",
                         "--disable-component-update",
                         "--disable-sync");
+        options.setExperimentalOption("prefs", preferences);
         options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "ALL"));
         var service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(new File(PROGRAMS.get(1)))
                 .usingAnyFreePort()
+                .withEnvironment(variables)
                 .withTimeout(PATIENCE)
                 .build();
         var driver = new ChromeDriver(service, options);
-        driver.manage().window().setSize(new Dimension(1280, 900));
-        return new Browser(driver);
+        driver.manage().timeouts().scriptTimeout(PATIENCE);
+        var browser = new Browser(driver);
+        browser.resize(1280, 900);
+        return browser;
+    }
+
+    /** Sets the size of the page in pixels. A window cannot be as narrow as a phone. */
+    void resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** Saves downloads in a directory. */
+    void downloadTo(Path directory) {
+        driver.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+    }
+
+    void back() {
+        driver.navigate().back();
+    }
+
+    /** Types into the element that has the focus. */
+    void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    /** Waits until a condition in JavaScript is true. */
+    void await(String condition, Object... arguments) {
+        new WebDriverWait(driver, PATIENCE, POLL)
+                .withMessage(() -> condition + " with " + List.of(arguments) + "; the page: " + text("body"))
+                .until(page -> (Boolean) run("return Boolean(" + condition + ")", arguments));
+    }
+
+    /** Returns the rules of accessibility that the page breaks, as axe finds them, each with its elements. */
+    List<?> violations() throws IOException {
+        if (run("return typeof axe").equals("undefined")) {
+            try (var script = Objects.requireNonNull(Browser.class.getResourceAsStream("/axe.min.js"))) {
+                driver.executeScript(new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return (List<?>) runAsync("""
+                axe.run({resultTypes: ['violations'], preload: false}).then(({violations}) => arguments[0](
+                    violations.map(({id, nodes}) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`)));
+                """);
     }
 
     /** Opens an address. */
@@ -72,23 +150,24 @@ final class Browser implements AutoCloseable {
 
     /** Waits for an element, by a CSS selector, that contains a text. */
     WebElement find(String selector, String text) {
-        return new WebDriverWait(driver, PATIENCE)
+        return new WebDriverWait(driver, PATIENCE, POLL)
                 .ignoring(StaleElementReferenceException.class)
                 .withMessage(() -> selector + " with \"" + text + "\"; the page begins with: "
-                        + text("body").lines().limit(40).toList())
+                        + text("body").lines().limit(80).toList())
                 .until(page -> page.findElements(By.cssSelector(selector)).stream()
                         .filter(element -> element.getText().contains(text))
                         .findFirst()
                         .orElse(null));
     }
 
+    /** Waits for an element that contains a text and is not disabled, and clicks it. */
     void click(String selector, String text) {
-        find(selector, text);
-        // the page may draw the element again between finding and clicking it
-        driver.executeScript(
-                "[...document.querySelectorAll(arguments[0])].find(one => one.innerText.includes(arguments[1])).click()",
-                selector,
-                text);
+        // In one script, because the page may draw the element again between finding and clicking it.
+        await("""
+                [...document.querySelectorAll(arguments[0])]
+                    .filter(one => one.checkVisibility() && !one.disabled && one.innerText.includes(arguments[1]))
+                    .some(one => one.click() ?? true)
+                """, selector, text);
     }
 
     /** Replaces the content of a field. */
@@ -118,19 +197,6 @@ final class Browser implements AutoCloseable {
 
     String text(String selector) {
         return driver.findElement(By.cssSelector(selector)).getText();
-    }
-
-    /** Saves a picture for the documentation, if the build is asked to write it anew. */
-    void picture(String name) {
-        if (Boolean.getBoolean("kvorum.rewrite")) {
-            try {
-                Files.write(
-                        MemberProcess.program().resolveSibling("docs/images/" + name + ".png"),
-                        driver.getScreenshotAs(OutputType.BYTES));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
     }
 
     /**

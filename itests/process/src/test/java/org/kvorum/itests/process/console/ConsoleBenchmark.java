@@ -51,7 +51,7 @@ class ConsoleBenchmark {
             var other = cluster.anyBut(leader);
             var console = new ConsolePages(browser);
             for (int i = 0; i < 3; i++) {
-                console.open(other, "cluster");
+                console.open(other, "");
                 browser.find("#leader", leader.name());
                 report(
                         "first paint",
@@ -62,7 +62,7 @@ class ConsoleBenchmark {
                 browser.find("[role=treeitem]", level);
                 report("open " + level, browser.runAsync(OPEN, level));
             }
-            console.open(other, "cluster");
+            console.open(other, "");
             browser.find("#leader", leader.name());
             long start = System.nanoTime();
             leader.kill();

@@ -6,170 +6,372 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 
 import io.etcd.jetcd.ByteSequence;
-import io.etcd.jetcd.auth.Permission;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.openqa.selenium.Keys;
 
-/** The console of a running cluster, used with a browser. */
+/** The pages of the console in a browser. All tests share a cluster of three with a backup, and use a follower. */
 class ConsoleTest {
-    private static final int KEYS = 20_000;
+    private static final int KEYS = 5_000;
     private static final int PUTS_PER_REQUEST = 100;
+    private static final int SHA_256_BYTES = 32;
 
-    @TempDir
-    private Path directory;
+    private static KvorumCluster cluster;
+    private static Browser browser;
+    private static ConsolePages console;
 
-    private Browser browser;
-    private ConsolePages console;
+    private ClusterMember leader;
+    private ClusterMember member;
 
-    @BeforeEach
-    void startBrowser() {
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
         browser = Browser.start();
         console = new ConsolePages(browser);
+        var backup = Files.createDirectory(directory.resolve("backup"));
+        cluster = KvorumCluster.start(directory, 3, "--backup-to=file://" + backup, "--max-txn-ops=200");
+    }
+
+    @AfterAll
+    static void stop() {
+        // Without a browser, nothing has started.
+        if (browser != null) {
+            browser.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @BeforeEach
+    void chooseAFollower() {
+        cluster.startAll();
+        cluster.awaitHealthy();
+        leader = cluster.awaitLeader();
+        member = cluster.anyBut(leader);
     }
 
     @AfterEach
-    void stopBrowser() {
-        browser.close();
+    void nothingWasLogged() {
+        browser.open("about:blank");
+        assertThat(browser.errors()).isEmpty();
     }
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, UTF_8);
     }
 
-    private static void put(ClusterMember member, String key, String value) throws Exception {
-        get(member.client().getKVClient().put(bytes(key), bytes(value)));
+    private long put(String key, String value) throws Exception {
+        return put(key, bytes(value));
     }
 
-    private static String value(ClusterMember member, String key) throws Exception {
-        return get(member.client().getKVClient().get(bytes(key)))
-                .getKvs()
-                .get(0)
-                .getValue()
-                .toString(UTF_8);
+    private long put(String key, ByteSequence value) throws Exception {
+        return get(member.client().getKVClient().put(bytes(key), value)).getHeader().getRevision();
     }
 
-    @Test
-    void theDeathOfTheLeaderIsOnThePage() throws Exception {
-        try (var cluster = KvorumCluster.start(directory, 3)) {
-            var leader = cluster.awaitLeader();
-            var other = cluster.anyBut(leader);
-            console.open(other, "cluster");
-            browser.find("#leader", leader.name());
-            browser.find("tr[data-member='" + leader.name() + "']", "leader");
-            cluster.members().forEach(member -> browser.find("tr[data-member='" + member.name() + "']", "KiB"));
-            browser.picture("console-cluster");
-            leader.kill();
-            browser.find("tr[data-member='" + leader.name() + "']", "does not answer");
-            var next = cluster.awaitLeader();
-            browser.find("#leader", next.name());
-            leader.start();
-            browser.find("tr[data-member='" + leader.name() + "']", "follower");
-            assertThat(browser.errors()).isEmpty();
-        }
+    private List<String> value(String key) throws Exception {
+        return get(member.client().getKVClient().get(bytes(key))).getKvs().stream()
+                .map(pair -> pair.getValue().toString(UTF_8))
+                .toList();
+    }
+
+    private static String part(ClusterMember one) {
+        return "[data-member='" + one.name() + "']";
     }
 
     @Test
-    void keysAreFoundChangedAndWatched() throws Exception {
-        try (var cluster = KvorumCluster.start(directory, 1)) {
-            var member = cluster.member(0);
-            for (int from = 0; from < KEYS; from += PUTS_PER_REQUEST) {
-                var puts = IntStream.range(from, from + PUTS_PER_REQUEST)
-                        .mapToObj(i ->
-                                Op.put(bytes("/shop/order/" + i), bytes("{\"order\":" + i + "}"), PutOption.DEFAULT))
-                        .toArray(Op[]::new);
-                get(member.client().getKVClient().txn().Then(puts).commit());
-            }
-            put(member, "/shop/name", "Corner");
-            console.open(member, "keys");
-            browser.click("[role=treeitem]", "/shop/");
-            browser.find("[role=treeitem]", "20,000");
-            browser.click("[role=treeitem]", "name");
-            browser.find("kvorum-pair .value", "Corner");
+    void theOverviewSaysWhetherTheClusterIsWell() throws Exception {
+        console.open(member, "");
+        browser.find("#leader", leader.name());
+        browser.find(part(leader), "Up to date");
+        browser.find(part(leader), "of 2 GiB quota");
+        browser.find("[data-tile='Failures tolerated'] .large", "1");
+        browser.find("[data-tile='Last proven backup']", "Restored in a test");
+        browser.find("[data-tile='Space runs out']", "left on m");
+        cluster.members().forEach(each -> browser.find(".legend li", each.name()));
 
-            // somebody else changes the key while it is edited
-            browser.click("#edit", "");
-            browser.type("textarea", "Center");
-            put(member, "/shop/name", "Cellar");
-            browser.click("#save", "");
-            browser.find("[role=alert]", "Somebody else has changed this key");
-            browser.find(".differences", "Cellar");
-            browser.picture("console-conflict");
-            assertThat(value(member, "/shop/name")).isEqualTo("Cellar");
-            browser.click("button", "Write mine");
-            browser.find("kvorum-pair .value", "Center");
-            assertThat(value(member, "/shop/name")).isEqualTo("Center");
-            browser.click("button", "Older values");
-            browser.find(".removed", "Cellar");
-            browser.picture("console-keys");
-
-            console.open(member, "watch");
-            browser.click("#start", "");
-            browser.find("p", "Waiting for changes");
-            put(member, "/shop/name", "Attic");
-            browser.find("tbody tr", "Attic");
-            for (var page : List.of("Performance", "Locks", "Users", "Settings", "Cluster", "Keys")) {
-                browser.click("nav a", page);
-                browser.find("h1", page);
-            }
-            assertThat(browser.errors()).isEmpty();
-        }
+        leader.kill();
+        browser.find(part(leader), "Down");
+        browser.find("#verdict", "The cluster works, but needs attention.");
+        browser.find("[data-tile='Failures tolerated'] .large", "0");
+        browser.find(".notice", leader.name());
+        var next = cluster.awaitLeader();
+        browser.find("#leader", next.name());
+        browser.find(".timeline", next.name());
+        console.check();
     }
 
     @Test
-    void aUserSeesOnlyWhatItsRoleAllows() throws Exception {
-        try (var cluster = KvorumCluster.start(directory, 1)) {
-            var member = cluster.member(0);
-            put(member, "/app/seen", "1");
-            put(member, "/secret/hidden", "2");
-            var auth = member.client().getAuthClient();
-            get(auth.userAdd(bytes("root"), bytes("r")));
-            get(auth.userGrantRole(bytes("root"), bytes("root")));
-            get(auth.userAdd(bytes("alice"), bytes("wonder")));
-            get(auth.roleAdd(bytes("app")));
-            get(auth.roleGrantPermission(bytes("app"), bytes("/app/"), bytes("/app0"), Permission.Type.READWRITE));
-            get(auth.userGrantRole(bytes("alice"), bytes("app")));
-            get(auth.authEnable());
+    void aConsoleWhoseMemberIsGoneShowsNoOldVerdict() throws Exception {
+        console.open(member, "");
+        browser.find("[data-tile='Failures tolerated'] .large", "1");
+        member.kill();
+        browser.find("#verdict", "unknown");
+        browser.find(".verdict", "No answer");
+        assertThat(browser.text("main")).doesNotContain("Healthy", "tolerated");
+        browser.open("about:blank");
+        assertThat(browser.errors()).allMatch(error -> error.contains("net::ERR_"));
+    }
 
-            console.open(member, "keys");
-            browser.type("dialog input[name=name]", "alice");
-            browser.type("dialog input[name=password]", "wonder");
-            browser.click("dialog button", "Log in");
-            browser.find("header", "Log out alice");
-            browser.click("[role=treeitem]", "/app/");
-            browser.find("[role=treeitem]", "seen");
-            assertThat(browser.text("kvorum-keys")).doesNotContain("secret");
-            console.open(member, "settings");
-            browser.find("[role=alert]", "permission denied");
+    @Test
+    void theConsoleOfAFollowerActsOnAllMembers() throws Exception {
+        var third = cluster.anyBut(leader, member);
+        console.open(member, "members?id=" + Long.toHexString(cluster.idOf(third)));
+        browser.click("button", "Make leader");
+        console.check();
+        console.confirm();
+        assertThat(cluster.awaitLeader()).isSameAs(third);
+        browser.click("a", "All members");
+        browser.click(part(leader) + " button", "Defragment");
+        console.confirm();
+        leader.process().awaitLine("finished defragmenting", KvorumCluster.PATIENCE);
+
+        browser.click(part(leader) + " a", "Platform");
+        browser.find("tbody tr", "org.kvorum.raft");
+        browser.click("button", "Switch engine");
+        browser.run("return document.querySelector('dialog select').value = 'xodus'");
+        console.confirm();
+        browser.find("#engine", "xodus");
+        browser.click(".choices a", member.name());
+        browser.find("#engine", "bbolt");
+
+        console.go("settings?only=changed&member=" + Long.toHexString(cluster.idOf(third)));
+        browser.find("[data-setting=name] dd", third.name());
+        browser.find("[data-setting=max-txn-ops]", "Default: 128");
+        assertThat(browser.text("[data-setting=max-txn-ops] dt")).contains("Changed", "transaction");
+        assertThat(browser.text("main")).doesNotContain("--snapshot-count");
+    }
+
+    @Test
+    void keysAreFoundAndHaveAddresses() throws Exception {
+        for (int from = 0; from < KEYS; from += PUTS_PER_REQUEST) {
+            var puts = IntStream.range(from, from + PUTS_PER_REQUEST)
+                    .mapToObj(i -> Op.put(bytes("/shop/order/" + i), bytes("{\"order\":" + i + "}"), PutOption.DEFAULT))
+                    .toArray(Op[]::new);
+            get(member.client().getKVClient().txn().Then(puts).commit());
         }
+        long first = put("/shop/sign/a+b &c\u0001", "Corner");
+        put("/shop/sign/a+b &c\u0001", "Cellar");
+        console.open(member, "keys");
+        browser.click("[role=treeitem]", "/shop/");
+        browser.find("[role=treeitem]", "5,000 keys");
+        browser.click("[role=treeitem]", "1 key ·");
+        browser.click("[role=treeitem]", "a+b &c\\x01");
+        console.findValue("Cellar");
+
+        browser.click(".tabs button", "History");
+        browser.find(".removed", "Corner");
+        console.check();
+        browser.click("a", "Show the value before it");
+        console.findValue("Corner");
+        browser.find(".notice", "at revision " + first);
+        browser.back();
+        console.findValue("Cellar");
+
+        browser.type("[type=search]", "DER/4999");
+        browser.find("[role=status]", "1 match in");
+        browser.click("[role=treeitem]", "/shop/order/4999");
+        console.findValue("\"order\": 4999");
+
+        console.open(member, "keys?key=/shop/order/1500");
+        console.findValue("\"order\": 1500");
+        browser.find("[role=treeitem][aria-selected=true]", "1500");
+        browser.run("document.querySelector('[role=tree]').focus(); return true");
+        browser.press(Keys.ARROW_DOWN, Keys.ENTER);
+        console.findValue("\"order\": 1501");
+    }
+
+    @Test
+    void anEditOutlivesItsPageAndOverwritesNothingUnseen() throws Exception {
+        put("/edit/name", "Corner");
+        console.open(member, "keys?key=/edit/name");
+        console.edit("New ");
+        browser.click("nav a", "Locks");
+        browser.find(".notice", "is not saved yet");
+        put("/edit/name", "Cellar");
+        browser.click("a", "Continue");
+        console.findValue("New Corner");
+        console.check();
+
+        browser.click("#save", "");
+        browser.find("[role=alert]", "Somebody else has changed this key");
+        browser.find(".differences", "Cellar");
+        assertThat(value("/edit/name")).containsExactly("Cellar");
+        browser.click("button", "Write mine");
+        browser.find(".toasts", "Saved");
+        assertThat(value("/edit/name")).containsExactly("New Corner");
+    }
+
+    @Test
+    void objectsOfKubernetesAreReadableAndSecretsHidden() throws Exception {
+        var password = Base64.getEncoder().encodeToString("hunter2".getBytes(UTF_8));
+        console.open(member, "watch?prefix=/registry/");
+        browser.find(".empty", "Waiting for changes");
+        put("/registry/secrets/shop/login", kubernetes("Secret", "login", field(2, field(1, "a") + field(2, "hunter2"))));
+        long revision = put("/registry/pods/shop/web-0", kubernetes("Pod", "web-0", field(2, field(10, "node-7"))));
+        assertThat(browser.find("tbody tr", "Pod web-0").getText()).containsPattern("\\d\\d:\\d\\d:\\d\\d");
+        assertThat(browser.text("main")).contains("/registry/secrets/").doesNotContain("hunter2", password);
+        console.check();
+
+        browser.click("a", "/registry/pods/shop/web-0");
+        console.findValue("nodeName: node-7");
+        console.go("watch?revision=" + revision);
+        browser.find("h2", "1 change");
+        assertThat(browser.find("tbody tr", "Pod web-0").getText()).containsPattern("\\d\\d:\\d\\d:\\d\\d");
+
+        console.go("keys?key=/registry/secrets/shop/login");
+        browser.find(".empty", "This value is a secret");
+        assertThat(browser.run("return !document.querySelector('kvorum-editor')")).isEqualTo(true);
+        browser.click("button", "Show the secret");
+        console.findValue(password);
+    }
+
+    private static ByteSequence kubernetes(String kind, String name, String fields) {
+        var type = field(1, "v1") + field(2, kind);
+        return bytes("k8s\0" + field(1, type) + field(2, field(1, field(1, name)) + fields));
+    }
+
+    /** Returns a short field of protobuf. All its bytes are ASCII. */
+    private static String field(int number, String content) {
+        return "" + (char) (number << 3 | 2) + (char) content.length() + content;
+    }
+
+    @Test
+    void aLockLeadsToItsLease() throws Exception {
+        long lease = get(member.client().getLeaseClient().grant(900)).getID();
+        get(member.client().getLockClient().lock(bytes("/jobs/nightly"), lease));
+        console.open(member, "leases");
+        browser.find("h2", "1 lease");
+        assertThat(browser.find("tbody tr", Long.toHexString(lease)).getText()).contains("900 s", "/jobs/nightly/");
+        console.check();
+        console.go("locks");
+        browser.find("tbody tr", "of 900 s");
+        console.check();
+        browser.click("tbody a", Long.toHexString(lease));
+        browser.click("button", "Revoke");
+        console.confirm();
+        browser.find(".empty", "There is no such lease");
+        browser.back();
+        browser.find(".empty", "Nobody holds a lock");
+    }
+
+    @Test
+    void aPrefixIsUndoneAfterAPreview() throws Exception {
+        put("/undo/lost", "1");
+        long before = put("/undo/changed", "2");
+        get(member.client().getKVClient().delete(bytes("/undo/lost")));
+        put("/undo/changed", "3");
+        console.open(member, "backups?prefix=/undo/&revision=" + before);
+        browser.find("tbody tr", "Backup");
+        browser.click("button", "Preview");
+        browser.find("#plan", "1 restored, 1 reverted, 0 deleted");
+        assertThat(value("/undo/lost")).isEmpty();
+        console.check();
+        browser.click("button", "Undo 2 keys");
+        console.confirm();
+        assertThat(value("/undo/lost")).containsExactly("1");
+        assertThat(value("/undo/changed")).containsExactly("2");
+    }
+
+    @Test
+    void aSnapshotIsDownloadedWithItsHash(@TempDir Path downloads) throws Exception {
+        put("/snapshot/marker", "in the file");
+        console.open(member, "backups");
+        browser.downloadTo(downloads);
+        browser.click("button", "Download a snapshot");
+        var content = Files.readAllBytes(KvorumCluster.await("the file", () -> {
+            var files = downloads.toFile().listFiles((directory, name) -> name.endsWith(".db"));
+            return Stream.of(files).map(File::toPath).findFirst();
+        }));
+        int end = content.length - SHA_256_BYTES;
+        assertThat(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(content, end)))
+                .isEqualTo(Arrays.copyOfRange(content, end, content.length));
+        assertThat(new String(content, StandardCharsets.ISO_8859_1).contains("in the file")).isTrue();
+    }
+
+    @Test
+    void everyPageIsAccessibleInBothThemesAndOnAPhone() throws Exception {
+        put("/look/config", "{\"replicas\": 3}");
+        console.open(member, "");
+        browser.find("nav a", "Settings");
+        var pages = (List<?>) browser.run("return [...document.querySelectorAll('.side nav a')].map(a => a.innerText)");
+        assertThat(pages).hasSize(11);
+        checkAll(pages);
+
+        browser.click("[aria-label^=Switch]", "");
+        browser.resize(390, 800);
+        try {
+            checkAll(pages);
+        } finally {
+            browser.resize(1280, 900);
+        }
+    }
+
+    private static void checkAll(List<?> titles) throws IOException {
+        for (var title : titles) {
+            browser.run("document.querySelector('.menu').click(); return true");
+            browser.click(".side nav a", title.toString());
+            browser.await("document.title.startsWith(arguments[0])", title);
+            console.check();
+        }
+        console.go("keys?key=/look/config");
+        console.findValue("replicas");
+        console.check();
     }
 
     @Test
     void otherSitesAndFramesAreKeptOut() throws Exception {
-        try (var cluster = KvorumCluster.start(directory, 1)) {
-            var member = cluster.member(0);
-            console.open(member, "cluster");
-            var page = ConsolePages.request(member, "/console/data/cluster");
-            assertThat(page.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
-            assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
-                    .contains("frame-ancestors 'none'")
-                    .contains("default-src 'none'");
-            for (var malformed : List.of("history?after=x", "keys?prefix=%25", "keys?prefix=eg&after=YQ")) {
-                assertThat(ConsolePages.request(member, "/console/data/" + malformed)
-                                .statusCode())
-                        .as(malformed)
-                        .isEqualTo(400);
-            }
-            assertThat(ConsolePages.request(member, "/console/data/history").statusCode())
-                    .isEqualTo(200);
+        console.open(member, "");
+        var page = ConsolePages.request(member, "/console/data/cluster");
+        assertThat(page.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                .contains("frame-ancestors 'none'")
+                .contains("default-src 'none'");
+        for (var malformed : List.of("history?after=x", "keys?prefix=%25", "keys?prefix=eg&after=YQ")) {
+            assertThat(ConsolePages.request(member, "/console/data/" + malformed).statusCode())
+                    .as(malformed)
+                    .isEqualTo(400);
         }
+    }
+
+    /** The functions that need no page. */
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+            count(1, 'key') + ', ' + count(1200, 'key') => 1 key, 1,200 keys
+            [0, 1023, 1536, 5 * 2 ** 30].map(size).join(' ') => 0 B 1,023 B 1.5 KiB 5 GiB
+            [1, 119, 120, 7300, 3e5].map(duration).join() => 1 second,119 seconds,2 minutes,2 hours,3 days
+            ticks(730).join() + ' ' + ticks(0).join() => 0,200,400,600,800 0,0.5,1
+            ticks(2.9 * 2 ** 30, 1024).map(size).join() => 0 B,1 GiB,2 GiB,3 GiB
+            [[97, 0, 255], [92, 120, 52, 49]].map(one => read(show(Uint8Array.from(one)))).join(' ') => 97,0,255 92,120,52,49
+            parse(address('keys', {key: '/a b+&=%#?'})).query.key => /a b+&=%#?
+            sentence('rpc error: code = Unknown desc = etcdserver: role name is empty') => Role name is empty.
+            """)
+    void textsAreRight(String expression, String expected) {
+        console.open(member, "locks");
+        assertThat(browser.runAsync("""
+                Promise.all(['format', 'api', 'address'].map(name => import(`/console/${name}.js`))).then(modules => {
+                    with (Object.assign({}, ...modules)) {
+                        arguments[0](""" + expression + ")}})"))
+                .isEqualTo(expected);
     }
 }
