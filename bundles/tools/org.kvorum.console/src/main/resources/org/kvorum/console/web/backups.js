@@ -52,37 +52,35 @@ export default class Backups extends Part {
     </dl>`;
   }
 
-  /** A picture of a timeline: a band for the moments that can be reached, and a mark for each image. */
-  band({spans, images}, from, to) {
-    const percent = millis => (100 * (millis - from)) / Math.max(1, to - from);
-    const place = (begin, end) => `left: ${percent(begin)}%; right: ${100 - percent(end)}%`;
-    return html`<div class="band" aria-hidden="true">
-      ${spans.map(span => html`<span class="span" .style=${place(span.from, span.to)}></span>`)}
+  /** A table of the spans of time. Each one is also a band on a common axis, with a mark for each image. */
+  moments({timelines, history, unreadable}) {
+    const spans = [
+      {...history, source: 'History of the cluster', images: []},
+      ...timelines.flatMap(({spans, images, current}) =>
+        spans.map(span => ({
+          ...span,
+          source: current ? 'Backup' : 'Backup of another history',
+          images: images.filter(image => image.time >= span.from && image.time <= span.to),
+        })),
+      ),
+    ];
+    const end = Math.max(state.health?.now ?? Date.now(), ...spans.map(span => span.to ?? 0));
+    const begin = Math.min(...spans.map(span => span.from ?? end));
+    const percent = millis => (100 * (millis - begin)) / Math.max(1, end - begin);
+    const band = ({from, to = end, images}) => html`<div class="band" aria-hidden="true">
+      <span class="span" .style=${`left: ${percent(from)}%; right: ${100 - percent(to)}%`}></span>
       ${images.map(image => html`<span class="image" .style=${`left: ${percent(image.time)}%`}></span>`)}
     </div>`;
-  }
-
-  moments({timelines, history, unreadable}) {
-    const all = timelines.flatMap(({spans, images}) => [
-      ...spans.flatMap(span => [span.from, span.to]),
-      ...images.map(image => image.time),
-    ]);
-    const [from, to] = [Math.min(...all), Math.max(...all)];
-    const row = (source, span, picture) => html`<tr>
-      <td class="unbroken">${source}</td>
+    const row = span => html`<tr>
+      <td class="unbroken">${span.source}</td>
       <td class="unbroken">${span.from ? time(span.from) : 'Not known'}</td>
       <td class="unbroken">${span.to ? time(span.to) : 'Now'}</td>
       <td class="number">${number(span.firstRevision)} to ${number(span.lastRevision)}</td>
-      <td class="wide">${picture}</td>
+      <td class="wide">${span.from ? band(span) : ''}</td>
     </tr>`;
-    const rows = timelines.flatMap(timeline => {
-      const name = html`<span title=${timeline.id}>${timeline.current ? 'Backup' : 'Backup of another history'}</span>`;
-      const within = span => timeline.images.filter(image => image.time >= span.from && image.time <= span.to);
-      return timeline.spans.map(span => row(name, span, this.band({spans: [span], images: within(span)}, from, to)));
-    });
     const columns = ['Source', 'From', 'To', '#Revisions', '_Picture'];
     return html`${unreadable ? notice('bad', unreadable) : ''}
-      ${panel('Moments that can be reached', table('Moments', columns, [row('History of the cluster', history), rows]))}`;
+      ${panel('Moments that can be reached', table('Moments', columns, spans.map(row)))}`;
   }
 
   images({timelines}) {

@@ -46,7 +46,11 @@ export default class Leases extends Part {
     const rows = lease.keys.map(key => html`<tr><td>${keyLink(nameOf(key))}</td></tr>`);
     return html`${panel(
         html`Lease <code>${lease.id}</code>`,
-        facts([['Granted for', seconds(lease.ttl)], ['Ends in', remaining(lease)], ['Keys', number(lease.count)]]),
+        facts([
+          ['Granted for', seconds(lease.ttl)],
+          ['Ends in', remaining(lease)],
+          ['Keys', number(lease.count)],
+        ], 'across'),
         revocable ? html`<button class="danger" @click=${() => this.revoke(lease)}>Revoke</button>` : '',
       )}
       ${lease.partly ? notice('info', 'The lease also has keys that you may not read.') : ''}

@@ -135,7 +135,7 @@ export default class Members extends Part {
         ['Term', number(term)],
         ['Revision', revisionLink(revision)],
         ['History', compacted > 0 ? `Since revision ${number(compacted)}` : 'Complete'],
-      ]),
+      ], 'across'),
       offered ? html`<button @click=${this.compact}>Compact</button>` : '',
     );
   }

@@ -48,8 +48,8 @@ export default class Overview extends Part {
     return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
       aria-label=${known ? `${working} of ${count(voters.length, 'voter')} work` : 'The voters are not known'}>
       ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
-      <text y="4">${known ? `${working}/${voters.length}` : '…'}</text>
-      <text y="19" class="small">voters</text>
+      <text y="2">${known ? `${working}/${voters.length}` : '…'}</text>
+      <text y="17" class="small">voters</text>
     </svg>`;
   }
 
@@ -89,7 +89,7 @@ export default class Overview extends Part {
     const seconds = space.secondsUntilFull;
     const left = `${size(space.freeBytes)} of ${space.limit} left on ${space.member}`;
     if (seconds === undefined || seconds > YEAR) {
-      return shown(seconds === undefined ? 'No growth' : 'Not in a year', left);
+      return shown('Not in sight', left);
     }
     return seconds ? shown(`In ${duration(seconds)}`, left, seconds < DAY ? 'warn' : '') : shown('Now', left, 'bad');
   }

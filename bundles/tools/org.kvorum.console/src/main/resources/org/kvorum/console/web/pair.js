@@ -208,7 +208,7 @@ class Pair extends Part {
       ['Version', number(pair.version)],
       ['Created at', revisionLink(pair.create_revision)],
       pair.lease && ['Lease', html`${leaseLink(hexadecimal(pair.lease))}${left}`],
-    ]);
+    ], 'across');
   }
 
   /** The name of the key, in which each level leads to its keys. */

@@ -7,6 +7,7 @@ import {Part, ask, badge, bar, capital, count, empty, facts, heading, memberChoi
 import {searchField, silentMember, size, table, tell} from './ui.js';
 
 const RENEWAL = 1000;
+const KINDS = ['plugin', 'member', 'platform', 'library'];
 
 const stateBadge = text => badge(/^active$/i.test(text) ? 'good' : '', capital(text.toLowerCase()));
 
@@ -70,6 +71,7 @@ export default class Platform extends Part {
     const shown = all.filter(({name, description = '', kind}) =>
       `${name} ${description} ${kind}`.toLowerCase().includes(search.toLowerCase()),
     );
+    shown.sort((left, right) => KINDS.indexOf(left.kind) - KINDS.indexOf(right.kind) || left.id - right.id);
     const row = bundle => html`<tr>
       <td class="number">${bundle.id}</td>
       <td class="wide"><code>${bundle.name}</code><div class="quiet small">${bundle.description}</div></td>

@@ -165,9 +165,9 @@ export function table(label, columns, rows) {
   </div>`;
 }
 
-/** Pairs of a name and a value. Leaves out those that are not pairs. */
-export const facts = pairs =>
-  html`<dl class="facts">
+/** Pairs of a name and a value, one below the other, or "across". Leaves out those that are not pairs. */
+export const facts = (pairs, direction = '') =>
+  html`<dl class="facts ${direction}">
     ${pairs.filter(Boolean).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}
   </dl>`;
 

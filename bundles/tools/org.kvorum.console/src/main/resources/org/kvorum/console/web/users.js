@@ -15,7 +15,7 @@ function range({key, range_end: end}) {
     return nameOf(key);
   }
   if (end === NUL) {
-    return key === NUL ? 'all keys' : `from ${nameOf(key)} on`;
+    return !key || key === NUL ? 'all keys' : `from ${nameOf(key)} on`;
   }
   return end === encode(prefixEnd(decode(key))) ? `${nameOf(key)}*` : `${nameOf(key)} … ${nameOf(end)}`;
 }
