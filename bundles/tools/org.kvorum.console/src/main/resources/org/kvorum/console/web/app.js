@@ -4,7 +4,7 @@ import {html, nothing} from 'lit';
 import {address, go, parse} from './address.js';
 import {data, login, member} from './api.js';
 import {changes, may, publish, state} from './state.js';
-import {Part, empty, failed, fieldsOf, icon, loading, notice} from './ui.js';
+import {Part, empty, failed, fieldsOf, icon, iconButton, loading, notice} from './ui.js';
 import {verdictOf} from './verdict.js';
 
 /** The module of a page has its name, and is loaded when the page is opened. It exports the class of the page. */
@@ -157,7 +157,7 @@ class Console extends Part {
     if (!page || (page.root && !may.administer)) {
       return html`<h1>${page?.title ?? 'Not found'}</h1>
         ${page
-          ? empty('lock', 'Only for administrators', `This page needs the role root, which ${state.session.user} lacks.`)
+          ? empty('lock', 'Only for administrators', 'This page needs the role root.')
           : empty('circle-help', 'There is no such page', 'Choose one from the menu.')}`;
     }
     const tag = `kvorum-${page.name}`;
@@ -197,13 +197,11 @@ class Console extends Part {
 
   account() {
     const {user, byCertificate, member} = state.session;
-    const button = (label, picture, click) =>
-      html`<button class="plain" aria-label=${label} title=${label} @click=${click}>${icon(picture)}</button>`;
     return html`<div class="account">
       <span><strong>${user || member.name}</strong>${user ? `on ${member.name}` : 'this member'}</span>
-      ${button('Switch between light and dark', state.theme === 'dark' ? 'sun' : 'moon', this.switchTheme)}
-      ${user && byCertificate ? button('Log in as another user', 'log-in', () => (this.switching = true)) : ''}
-      ${user && !byCertificate ? button('Log out', 'log-out', this.logOut) : ''}
+      ${iconButton(state.theme === 'dark' ? 'sun' : 'moon', 'Switch between light and dark', this.switchTheme)}
+      ${user && byCertificate ? iconButton('log-in', 'Log in as another user', () => (this.switching = true)) : ''}
+      ${user && !byCertificate ? iconButton('log-out', 'Log out', this.logOut) : ''}
     </div>`;
   }
 

@@ -85,10 +85,11 @@ export default class Backups extends Part {
 
   images({timelines}) {
     const images = timelines.flatMap(timeline => timeline.images).sort((left, right) => right.time - left.time);
+    const proof = ({proven}) => (proven ? badge('good', `Restored at ${clock(proven)}`) : badge('', 'Not tested'));
     const row = image => html`<tr>
       <td class="unbroken">${time(image.time)}</td><td class="number">${number(image.revision)}</td>
       <td class="number">${size(image.bytes)}</td>
-      <td class="wide">${image.proven ? badge('good', `Restored at ${clock(image.proven)}`) : badge('', 'Not tested')}</td>
+      <td class="wide">${proof(image)}</td>
     </tr>`;
     return panel(
       images.length > IMAGES_MAX ? `The newest of ${count(images.length, 'image')}` : 'Images',
@@ -101,7 +102,7 @@ export default class Backups extends Part {
   render() {
     const {received} = this;
     const download = received
-      ? html`<span class="progress">Received ${size(received.bytes)}${bar('The received part', received.fraction)}</span>`
+      ? html`<span>Received ${size(received.bytes)}${bar('The received part', received.fraction)}</span>`
       : html`<button @click=${this.download}>${icon('download')}Download a snapshot</button>`;
     const off = html`No member has <code>--backup-to</code>, so only the history since the last compaction can be
       reached, and only while the cluster lives.`;

@@ -73,13 +73,15 @@ export default class Keys extends Part {
         ? html`<button ?disabled=${this.busy} @click=${this.export}>${icon('download')}Export</button>`
         : ''}
       ${may.writeSomething
-        ? html`<label class="button">${icon('upload')}Import<input class="unseen" type="file" @change=${this.import}></label>
+        ? html`<label class="button">${icon('upload')}Import
+              <input class="unseen" type="file" @change=${this.import}></label>
             <button class="main" @click=${this.create}>${icon('plus')}New key</button>`
         : ''}`;
   }
 
   render() {
     const {key, revision, search = ''} = this.query;
+    const list = address('keys', {prefix: this.root, search});
     const wider = address('keys', {...this.query, prefix: undefined});
     const text = this.root
       ? html`Those that begin with <code>${this.root}</code>. <a href=${wider}>Show all</a>`
@@ -88,13 +90,15 @@ export default class Keys extends Part {
       ${this.notice()}
       <div class="keys ${key ? 'chosen' : ''}">
         <div class="panel list">
-          <div class="body" role="search">${searchField('Search by a part of the name', search, next => this.type(next))}</div>
+          <div class="body" role="search">
+            ${searchField('Search by a part of the name', search, next => this.type(next))}
+          </div>
           <kvorum-tree .root=${this.root} .search=${search} .selected=${key && show(read(key))}
             @choose=${event => this.open(event.detail)}></kvorum-tree>
         </div>
         <div class="panel detail">
           ${key
-            ? html`<a class="back" href=${address('keys', {prefix: this.root, search})}>${icon('arrow-left')}All keys</a>
+            ? html`<a class="back" href=${list}>${icon('arrow-left')}All keys</a>
                 <kvorum-pair .name=${show(read(key))} .revision=${revision} @changed=${this.refresh}></kvorum-pair>`
             : empty('key-round', 'Choose a key', 'The arrow keys move in the tree, and / leads to the search.')}
         </div>

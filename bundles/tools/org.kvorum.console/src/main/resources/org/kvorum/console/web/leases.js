@@ -39,7 +39,7 @@ export default class Leases extends Part {
 
   one(lease) {
     if (!lease.exists) {
-      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It has ended, or was revoked.')}</div>`;
+      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It may have ended.')}</div>`;
     }
     const whole = !lease.partly && lease.keys.length === lease.count;
     const revocable = may.administer || (whole && lease.keys.every(key => may.write(decode(key))));

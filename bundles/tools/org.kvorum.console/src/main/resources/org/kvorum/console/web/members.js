@@ -18,7 +18,7 @@ export default class Members extends Part {
     const content = html`<p>The new member gets its place at once. Start it afterwards with
         <code>--initial-cluster-state existing</code>.</p>
       <label>Its peer URLs, separated by commas <input name="urls" required placeholder="https://host:2380"></label>
-      <label class="line"><input type="checkbox" name="learner" checked>As a learner, which votes later (safer)</label>`;
+      <label class="line"><input type="checkbox" name="learner" checked>As a learner, without a vote (safer)</label>`;
     ask({title: 'Add a member', content, action: 'Add'}, async ({urls, learner}) => {
       await member('cluster/member/add', {peerURLs: urls.split(',').map(url => url.trim()), isLearner: !!learner});
       tell('The member is added');
@@ -119,7 +119,7 @@ export default class Members extends Part {
         ['Id', html`<code>${one.id}</code>`],
         ['For clients', urls(one.clientUrls)],
         ['For peers', urls(one.peerUrls)],
-        may.administer && one.answers && ['More', html`${page('platform', 'Platform')} · ${page('settings', 'Settings')}`],
+        may.administer && one.answers && ['More', [page('platform', 'Platform'), ' · ', page('settings', 'Settings')]],
       ])}
       ${may.administer ? this.actions(one) : ''}
     </section>`;
@@ -144,7 +144,8 @@ export default class Members extends Part {
     const {id} = this.query;
     const add = html`<button class="main" @click=${this.add}>${icon('plus')}Add member</button>`;
     const all = html`<a class="button" href=${address('members')}>All members</a>`;
-    return html`${heading('Members', 'Each action works from the console of any member.', id ? all : may.administer ? add : '')}
+    const offered = id ? all : may.administer ? add : '';
+    return html`${heading('Members', 'Each action works from the console of any member.', offered)}
       ${this.when(state.cluster, cluster => {
         const shown = cluster.members.filter(one => !id || one.id === id);
         return html`${cluster.alarms.map(alarm => this.alarm(alarm))}

@@ -150,7 +150,8 @@ class Pair extends Part {
   editor(draft) {
     const typed = ({target}) => this.keep(this.name, {...draft, text: target.value, problem: target.problem});
     return html`<div class="body">
-        <kvorum-editor label="New value" .language=${draft.language} .value=${draft.text} @input=${typed}></kvorum-editor>
+        <kvorum-editor label="New value" .language=${draft.language} .value=${draft.text} @input=${typed}>
+        </kvorum-editor>
         ${draft.problem ? notice('warn', draft.problem) : ''}
       </div>
       <div class="foot">
@@ -181,9 +182,11 @@ class Pair extends Part {
     const editable = writable && !hidden && value.views.find(view => view.editable);
     const button = (offered, picture, text, click, style = '') =>
       offered ? html`<button class=${style} @click=${click}>${icon(picture)}${text}</button>` : '';
-    return html`${hidden ? empty('eye-off', 'This value is a secret', 'It stays hidden until you ask.') : this.reader(this.found)}
+    const cover = empty('eye-off', 'This value is a secret', 'It stays hidden until you ask.');
+    return html`${hidden ? cover : this.reader(this.found)}
       <div class="foot">
-        ${button(value.secret, hidden ? 'eye' : 'eye-off', hidden ? 'Show the secret' : 'Hide', () => (this.revealed = hidden))}
+        ${button(hidden, 'eye', 'Show the secret', () => (this.revealed = true))}
+        ${button(this.revealed, 'eye-off', 'Hide', () => (this.revealed = false))}
         ${button(editable, 'pencil', 'Edit', () => this.edit(editable))}
         ${button(!hidden, 'download', 'Save as file', () => save('value', [decode(pair.value)]))}
         ${button(writable, 'trash-2', 'Delete', this.deleteKey, 'danger')}
@@ -199,8 +202,8 @@ class Pair extends Part {
   }
 
   facts({pair, value, time}) {
-    const {lease} = this;
-    const left = lease?.exists === false ? ', has ended' : lease?.remaining >= 0 ? `, ${number(lease.remaining)} s left` : '';
+    const {exists, remaining} = this.lease ?? {};
+    const left = exists === false ? ', has ended' : remaining >= 0 ? `, ${number(remaining)} s left` : '';
     return facts([
       ['Content', `${value.kind}, ${size(decode(pair.value).length)}`],
       ['Revision', revisionLink(pair.mod_revision)],
@@ -230,7 +233,8 @@ class Pair extends Part {
       ${this.when(this.found, found => {
         const {draft, conflict} = this;
         const rest = () => (draft ? this.editor(draft) : found.pair ? this.content(found) : this.missing());
-        return found.unreadable ?? html`${found.pair ? this.facts(found) : ''}${conflict ? this.conflictView(conflict) : rest()}`;
+        const known = found.pair ? this.facts(found) : '';
+        return found.unreadable ?? html`${known}${conflict ? this.conflictView(conflict) : rest()}`;
       })}`;
   }
 }

@@ -67,7 +67,8 @@ export default class Performance extends Part {
 
   slowRequests() {
     const row = one => html`<tr>
-      <td class="unbroken">${clock(one.start)}</td><td>${one.member}</td><td class="number">${number(one.millis)} ms</td>
+      <td class="unbroken">${clock(one.start)}</td><td>${one.member}</td>
+      <td class="number">${number(one.millis)} ms</td>
       <td>${one.method.split('/').at(-1)}</td><td class="mono wide">${one.content}</td>
       <td class="number">${size(one.responseBytes)}</td><td class="mono unbroken">${one.client}</td>
     </tr>`;

@@ -24,7 +24,8 @@ export default class Settings extends Part {
     return html`<div class="setting" data-setting=${setting.name}>
       <dt><code>--${setting.name}</code> ${setting.changed ? badge('info', 'Changed') : ''}
         <p class="quiet">${capital(setting.help)}</p></dt>
-      <dd>${value(setting.value)}${setting.changed ? html`<p class="quiet">Default: ${value(setting.default)}</p>` : ''}</dd>
+      <dd>${value(setting.value)}
+        ${setting.changed ? html`<p class="quiet">Default: ${value(setting.default)}</p>` : ''}</dd>
     </div>`;
   }
 

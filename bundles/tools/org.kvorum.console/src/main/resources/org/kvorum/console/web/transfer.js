@@ -30,7 +30,7 @@ export function pairsOf(text) {
       }
       return pair ? [{key: pair.key, value: encode(decode(pair.value))}] : [];
     } catch (cause) {
-      throw new Error(`Line ${index + 1} of the file is not a key and a value in base64. Nothing was written.`, {cause});
+      throw new Error(`Line ${index + 1} is not a key and a value in base64. Nothing was written.`, {cause});
     }
   });
 }

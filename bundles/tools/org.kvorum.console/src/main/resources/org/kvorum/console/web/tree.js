@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html, nothing} from 'lit';
 import {data, decode, encodeForUrl, nameOf, read, show, startsWith} from './api.js';
-import {Part, count, empty, icon, loading, size} from './ui.js';
+import {Part, count, empty, icon, iconButton, loading, size} from './ui.js';
 
 const SLASH = 47;
 /** A key from an address is looked for in this many pages of each level. */
@@ -153,7 +153,8 @@ class Tree extends Part {
 
   line(line, index) {
     const open = this.levels.has(line.prefix);
-    const picture = line.more ? 'ellipsis' : line.key ? (line.lease ? 'timer' : 'file') : `chevron-${open ? 'down' : 'right'}`;
+    const leaf = line.more ? 'ellipsis' : line.lease ? 'timer' : 'file';
+    const picture = line.prefix ? `chevron-${open ? 'down' : 'right'}` : leaf;
     return html`<div role="treeitem" id="line-${index}" class=${index === this.cursor ? 'cursor' : ''}
       aria-level=${line.depth + 1} aria-expanded=${line.prefix ? open : nothing}
       aria-selected=${Boolean(line.key) && nameOf(line.key) === this.selected}
@@ -182,7 +183,7 @@ class Tree extends Part {
     return this.when(this.levels.get(this.top), level => html`
       <div class="head">
         <span class="quiet small" role="status">${this.summary(level)}</span>
-        <button class="plain" aria-label="Read again" title="Read again" @click=${this.refresh}>${icon('refresh-cw')}</button>
+        ${iconButton('refresh-cw', 'Read again', this.refresh)}
       </div>
       ${lines.length
         ? html`<div class="tree" role="tree" aria-label="Keys" tabindex="0" @keydown=${this.press}

@@ -128,6 +128,10 @@ const TONES = {good: 'circle-check', warn: 'triangle-alert', bad: 'circle-alert'
 
 export const icon = name => html`<span class="icon" .style=${`mask-image: url(/console/icons/${name}.svg)`}></span>`;
 
+/** A button that shows only an icon. */
+export const iconButton = (picture, label, click) =>
+  html`<button class="plain" aria-label=${label} title=${label} @click=${click}>${icon(picture)}</button>`;
+
 /** A message. The tone is good, warn, bad or info. */
 export const notice = (tone, text, actions = nothing) =>
   html`<div class="notice ${tone}" role=${tone === 'bad' ? 'alert' : 'status'}>

@@ -72,7 +72,7 @@ class Undo extends Part {
 
   render() {
     const {result} = this;
-    const done = result?.refused ? notice('bad', result.refused) : result && notice('good', `Done: ${summary(result)}.`);
+    const done = result && notice(result.refused ? 'bad' : 'good', result.refused ?? `Done: ${summary(result)}.`);
     return panel('Undo a prefix', html`<div class="body">
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
           <label class="grow">Keys that begin with

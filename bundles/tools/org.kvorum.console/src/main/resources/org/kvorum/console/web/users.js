@@ -2,13 +2,14 @@
 import {html} from 'lit';
 import {decode, encode, member, nameOf, prefixEnd, prefixRange, read} from './api.js';
 import {state} from './state.js';
-import {Part, ask, badge, empty, heading, icon, panel, table, tell} from './ui.js';
+import {Part, ask, badge, empty, heading, icon, iconButton, panel, table, tell} from './ui.js';
 
 const NUL = 'AA==';
 const RIGHTS = {READWRITE: 'Read and write', READ: 'Read', WRITE: 'Write'};
 
 const NAME = html`<label>Name <input name="name" required autofocus></label>`;
-const PASSWORD = html`<label>Password <input name="password" type="password" required autocomplete="new-password"></label>`;
+const PASSWORD = html`<label>Password
+  <input name="password" type="password" required autocomplete="new-password"></label>`;
 
 function range({key, range_end: end}) {
   if (!end) {
@@ -61,7 +62,8 @@ export default class Users extends Part {
     const others = [...new Set([...this.all.roles.map(role => role.name), 'root'])].filter(one => !roles.includes(one));
     const content = html`<label>Role
       <select name="role" required>${others.map(role => html`<option>${role}</option>`)}</select></label>`;
-    this.change({title: `Give ${name} a role`, content, action: 'Give'}, 'user/grant', ({role}) => ({user: name, role}));
+    const question = {title: `Give ${name} a role`, content, action: 'Give'};
+    this.change(question, 'user/grant', ({role}) => ({user: name, role}));
   }
 
   grantPermission(name) {
@@ -80,8 +82,7 @@ export default class Users extends Part {
   }
 
   chip(text, label, remove) {
-    const button = html`<button class="plain" aria-label=${label} title=${label} @click=${remove}>${icon('x')}</button>`;
-    return html`<span class="chip">${text}${remove ? button : ''}</span>`;
+    return html`<span class="chip">${text}${remove ? iconButton('x', label, remove) : ''}</span>`;
   }
 
   user(user) {
@@ -145,7 +146,7 @@ export default class Users extends Part {
     return html`${heading('Users', 'Users have roles, and roles have permissions for keys.', this.authentication())}
       ${this.when(this.all, ({users, roles}) => [
         this.list('user', ['User', 'Roles'], users.map(user => this.user(user)), [NAME, PASSWORD], 'Begin with root.'),
-        this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'The role root needs none.'),
+        this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'Add one for each app.'),
       ])}`;
   }
 }

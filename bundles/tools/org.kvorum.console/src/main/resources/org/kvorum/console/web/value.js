@@ -93,7 +93,8 @@ function hex(bytes) {
   for (let at = 0; at < bytes.length; at += 16) {
     const line = Array.from(bytes.subarray(at, at + 16));
     const letters = String.fromCharCode(...line.map(byte => (byte > 31 && byte < 127 ? byte : 0x2e)));
-    lines.push(`${at.toString(16).padStart(6, '0')}  ${line.map(byte => digits[byte]).join(' ').padEnd(48)} ${letters}`);
+    const numbers = line.map(byte => digits[byte]).join(' ');
+    lines.push(`${at.toString(16).padStart(6, '0')}  ${numbers.padEnd(48)} ${letters}`);
   }
   return lines.join('\n');
 }

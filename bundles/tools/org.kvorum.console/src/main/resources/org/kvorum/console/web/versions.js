@@ -79,7 +79,8 @@ class Versions extends Part {
   step(after, before, index) {
     const link = address('keys', {key: nameOf(before.key), revision: before.mod_revision});
     return html`<details ?open=${!index} @toggle=${event => event.target.open && this.compare(before, after)}>
-      <summary>Revision ${number(after.mod_revision)} <span class="quiet">${this.times[after.mod_revision]}</span></summary>
+      <summary>Revision ${number(after.mod_revision)}
+        <span class="quiet">${this.times[after.mod_revision]}</span></summary>
       ${this.compared.get(after)}
       <p><a href=${link}>Show the value before it</a></p>
     </details>`;

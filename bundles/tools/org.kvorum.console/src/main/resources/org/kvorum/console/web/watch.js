@@ -141,7 +141,8 @@ export default class Watch extends Part {
       <form class="row fields toolbar" @submit=${event => go('watch', fieldsOf(event))}>
         <label class="grow">Keys that begin with
           <input name="prefix" class="mono" placeholder="all keys" .value=${prefix}></label>
-        <label>From revision <input name="from" type="number" min="1" placeholder="now" .value=${revision ?? from}></label>
+        <label>From revision
+          <input name="from" type="number" min="1" placeholder="now" .value=${revision ?? from}></label>
         <button class="main">Watch</button>
       </form>
       ${this.notice()}
