@@ -17,7 +17,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 public final class Doctor {
     private Doctor() {}
 
-    /** The way to the members. Thread-safe; its methods may block. A failure is an {@link IOException} that says why. */
+    /**
+     * The way to the members. Thread-safe; its methods may block. A failure is an {@link IOException} that says why.
+     */
     @ConsumerType
     public interface Members {
         /** Calls a method at an endpoint, and returns its encoded response. */

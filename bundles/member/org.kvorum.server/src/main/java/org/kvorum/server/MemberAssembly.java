@@ -174,7 +174,15 @@ final class MemberAssembly {
                         lifecycle::fail,
                         runtime.failPoints()),
                 new PeerRequests(
-                        runtime, machine, reporter, admission, raft.barrier, leases, cluster.promotion, repairs, questions)));
+                        runtime,
+                        machine,
+                        reporter,
+                        admission,
+                        raft.barrier,
+                        leases,
+                        cluster.promotion,
+                        repairs,
+                        questions)));
     }
 
     private static Backup openBackup(Parts parts, ServerSettings options) {
@@ -254,7 +262,8 @@ final class MemberAssembly {
                         machine.store(),
                         dispatcher.admission().guard(state.hub)),
                 new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
-                new ClusterRequests(dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
+                new ClusterRequests(
+                        dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
                 new MaintenanceRequests(
                         dispatcher,
                         runtime,

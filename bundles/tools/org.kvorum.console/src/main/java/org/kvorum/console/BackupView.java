@@ -68,7 +68,8 @@ final class BackupView {
     /** Finds the writer of this member's target; completes with none if no member that answers writes it. */
     private CompletableFuture<Optional<Writer>> writer() {
         var target = member.diagnostics().backup().target();
-        var members = target.isEmpty() ? List.<MemberInfo>of() : member.cluster().members();
+        var members =
+                target.isEmpty() ? List.<MemberInfo>of() : member.cluster().members();
         var witnesses = new Witnesses(member, members, witness);
         var writer = new CompletableFuture<Optional<Writer>>();
         var questions = members.stream()
@@ -78,13 +79,15 @@ final class BackupView {
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(questions).whenComplete((all, silent) -> writer.complete(Optional.empty()));
+        var unused =
+                CompletableFuture.allOf(questions).whenComplete((all, silent) -> writer.complete(Optional.empty()));
         return writer;
     }
 
     private synchronized CompletableFuture<Listing> listing() {
         var kept = latest;
-        if (kept == null || (kept.isDone() && KEPT_NANOS < ticker.nanos() - kept.join().arrivedNanos())) {
+        if (kept == null
+                || (kept.isDone() && KEPT_NANOS < ticker.nanos() - kept.join().arrivedNanos())) {
             kept = member.diagnostics()
                     .backupTimelines()
                     .handle((timelines, failure) -> failure == null

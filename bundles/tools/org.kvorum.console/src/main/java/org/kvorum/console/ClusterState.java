@@ -23,14 +23,16 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
             events.add(election(time));
         }
         if (compacted > before.compacted) {
-            events.add(new Event(time, Event.COMPACTION, "The history was compacted up to revision " + compacted + ".", false));
+            events.add(new Event(
+                    time, Event.COMPACTION, "The history was compacted up to revision " + compacted + ".", false));
         }
         alarms.stream()
                 .filter(alarm -> !before.alarms.contains(alarm))
                 .forEach(alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was raised.", true)));
         before.alarms.stream()
                 .filter(alarm -> !alarms.contains(alarm))
-                .forEach(alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was cleared.", false)));
+                .forEach(
+                        alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was cleared.", false)));
         Stream.concat(
                         members.stream().flatMap(member -> change(before.find(member.id()), member).stream()),
                         before.members.stream()
@@ -42,7 +44,8 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
 
     /** Returns the beginning of this term as an event. */
     Event election(long time) {
-        return new Event(time, Event.LEADER, Names.of(members, leader) + " became the leader, in term " + term + ".", false);
+        return new Event(
+                time, Event.LEADER, Names.of(members, leader) + " became the leader, in term " + term + ".", false);
     }
 
     private Optional<MemberInfo> find(long id) {

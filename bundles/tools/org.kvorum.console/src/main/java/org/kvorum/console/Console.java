@@ -114,7 +114,8 @@ final class Console implements WebPages, AutoCloseable {
     }
 
     private JsonElement platform() {
-        return PlatformView.of(services.framework(), services.plugins(), member.maintenance().storage());
+        return PlatformView.of(
+                services.framework(), services.plugins(), member.maintenance().storage());
     }
 
     @Override

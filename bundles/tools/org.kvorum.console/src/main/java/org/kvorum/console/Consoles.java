@@ -110,7 +110,8 @@ public final class Consoles implements ServiceTrackerCustomizer<Member, Consoles
 
         @Override
         public String metricsPage() {
-            return use(Exposition.class, pages -> pages.page(null).body().toStringUtf8()).orElse("");
+            return use(Exposition.class, pages -> pages.page(null).body().toStringUtf8())
+                    .orElse("");
         }
 
         @Override

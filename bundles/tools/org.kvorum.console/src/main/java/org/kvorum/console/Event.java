@@ -36,7 +36,8 @@ record Event(long time, String kind, String text, boolean bad) {
     static List<Event> newest(Stream<Event> events) {
         var counts = new HashMap<String, Integer>();
         var newest = new ArrayList<Event>();
-        for (var event : events.sorted(Comparator.comparingLong(Event::time).reversed()).toList()) {
+        for (var event :
+                events.sorted(Comparator.comparingLong(Event::time).reversed()).toList()) {
             if (counts.merge(event.kind, 1, Integer::sum) <= EVENTS_MAX) {
                 newest.add(event);
             }

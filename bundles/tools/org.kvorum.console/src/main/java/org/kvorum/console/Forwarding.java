@@ -45,7 +45,8 @@ record Forwarding(Member member) {
     private static Refusal silence(String name, @Nullable Throwable failure) {
         if (failure == null) {
             return new Refusal(
-                    Refusal.CONFLICT, "Member " + name + " is an etcd, or its console has not started. Use kvorumctl for it.");
+                    Refusal.CONFLICT,
+                    "Member " + name + " is an etcd, or its console has not started. Use kvorumctl for it.");
         }
         var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
         return switch (error) {
@@ -91,11 +92,14 @@ record Forwarding(Member member) {
     /** Reads a request that has arrived. Its caller has the permissions that its user has here. */
     Query query(JsonObject request, Method method) {
         var parameters = new TreeMap<String, String>();
-        request.getAsJsonObject("parameters").asMap().forEach((name, value) -> parameters.put(name, value.getAsString()));
+        request.getAsJsonObject("parameters")
+                .asMap()
+                .forEach((name, value) -> parameters.put(name, value.getAsString()));
         var call = new Call(
                 method.path(), false, request.get("certificate").getAsString(), request.get("address")::getAsString);
         var caller = request.has("user")
-                ? Caller.user(request.get("user").getAsString(), member.users().auth().revision(), "")
+                ? Caller.user(
+                        request.get("user").getAsString(), member.users().auth().revision(), "")
                 : Caller.unknown();
         return new Query(method, parameters, caller.in(call));
     }
@@ -114,7 +118,8 @@ record Forwarding(Member member) {
 
     private static JsonElement answerIn(JsonObject reply) {
         if (reply.has("refusal")) {
-            throw new Refusal(reply.get("status").getAsInt(), reply.get("refusal").getAsString());
+            throw new Refusal(
+                    reply.get("status").getAsInt(), reply.get("refusal").getAsString());
         }
         return reply.get("answer");
     }

@@ -84,7 +84,8 @@ final class Health implements AutoCloseable {
                 witnesses.endpoints(),
                 Witness.TIMEOUT,
                 () -> start.plusNanos(environment.ticker().nanos() - startNanos));
-        var report = new HealthReport(facts, events.stream().map(CompletableFuture::join).toList());
+        var report = new HealthReport(
+                facts, events.stream().map(CompletableFuture::join).toList());
         synchronized (this) {
             last = report;
             lastNanos = environment.ticker().nanos();

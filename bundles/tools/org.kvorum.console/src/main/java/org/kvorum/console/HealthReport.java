@@ -44,7 +44,8 @@ record HealthReport(Facts facts, List<List<Event>> timelines) {
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
                         .map(inspection -> new Told(member.name(), inspection)))
                 .toList();
-        var json = new Gson().toJsonTree(new DiagnosisReply(diagnosis).json(true)).getAsJsonObject();
+        var json =
+                new Gson().toJsonTree(new DiagnosisReply(diagnosis).json(true)).getAsJsonObject();
         json.remove("actions");
         json.remove("backup");
         backup(told).ifPresent(backup -> json.add("backup", backup));
@@ -93,7 +94,10 @@ record HealthReport(Facts facts, List<List<Event>> timelines) {
                     latest(all, BackupStatus::lastImage).ifPresent(time -> backup.addProperty("lastImage", time));
                     backup.addProperty("lagMillis", writer.lag().toMillis());
                     var problems = new JsonArray();
-                    all.stream().flatMap(status -> status.problems().stream()).distinct().forEach(problems::add);
+                    all.stream()
+                            .flatMap(status -> status.problems().stream())
+                            .distinct()
+                            .forEach(problems::add);
                     backup.add("problems", problems);
                     return backup;
                 });

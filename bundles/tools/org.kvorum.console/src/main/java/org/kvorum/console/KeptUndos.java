@@ -47,7 +47,8 @@ final class KeptUndos {
 
     /** Removes and returns a plan, if it is still there and was made for this prefix. */
     synchronized Optional<Undo> take(String token, Bytes prefix) {
-        var found = Optional.ofNullable(plans.get(token)).filter(kept -> kept.prefix().equals(prefix));
+        var found = Optional.ofNullable(plans.get(token))
+                .filter(kept -> kept.prefix().equals(prefix));
         found.ifPresent(kept -> forget(token));
         return found.map(Kept::undo);
     }
@@ -60,6 +61,8 @@ final class KeptUndos {
     }
 
     private long heapBytes() {
-        return plans.values().stream().mapToLong(kept -> kept.undo().heapBytes()).sum();
+        return plans.values().stream()
+                .mapToLong(kept -> kept.undo().heapBytes())
+                .sum();
     }
 }

@@ -72,7 +72,8 @@ record KeyTree(Member member) {
     /** Returns the entry of a key; empty if it was deleted meanwhile. */
     static Optional<JsonObject> leaf(KvStore store, Bytes key) {
         var request = new RangeRequest(key, Bytes.EMPTY, 0, 0, 0, 0, true, true, false, 0, 0, 0, 0);
-        if (!(store.range(request) instanceof RangeResult.Rows rows) || rows.kvs().isEmpty()) {
+        if (!(store.range(request) instanceof RangeResult.Rows rows)
+                || rows.kvs().isEmpty()) {
             return Optional.empty();
         }
         var pair = KeyValue.decode(rows.kvs().get(0));

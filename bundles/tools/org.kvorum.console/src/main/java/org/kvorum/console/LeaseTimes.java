@@ -23,8 +23,8 @@ final class LeaseTimes {
     }
 
     /**
-     * Gives an object the {@code ttl} of a lease, and asks for {@code remaining}, both in seconds. Do not use the object
-     * again before {@link #then}.
+     * Gives an object the {@code ttl} of a lease, and asks for {@code remaining}, both in seconds. Do not use the
+     * object again before {@link #then}.
      */
     void addTo(JsonObject shown, Lessor.LeaseInfo lease) {
         shown.addProperty("ttl", lease.grantedTtlSeconds());

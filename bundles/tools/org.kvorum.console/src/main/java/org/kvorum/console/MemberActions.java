@@ -25,7 +25,9 @@ record MemberActions(MemberMaintenance maintenance) {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Futures.unwrap(failure) instanceof EngineSwitchException refused
                                 ? new Refusal(
-                                        Refusal.CONFLICT, Refusal.sentence(String.valueOf(refused.getMessage())), refused)
+                                        Refusal.CONFLICT,
+                                        Refusal.sentence(String.valueOf(refused.getMessage())),
+                                        refused)
                                 : failure)));
     }
 

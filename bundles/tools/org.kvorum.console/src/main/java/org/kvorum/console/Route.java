@@ -16,8 +16,8 @@ import org.kvorum.api.member.RequestException;
  * @param path below {@code /console/}: {@code data/NAME} reads, {@code action/NAME} changes
  * @param access who may make it while authentication is on
  * @param place the member that carries it out
- * @param admitsItself whether the handler passes {@link Member#admit}, with the keys that it uses; otherwise the request
- *     is admitted before the handler is called
+ * @param admitsItself whether the handler passes {@link Member#admit}, with the keys that it uses; otherwise the
+ *     request is admitted before the handler is called
  */
 record Route(String path, Access access, Place place, boolean admitsItself, Handler handler) {
     private static final String ACTION = "action/";

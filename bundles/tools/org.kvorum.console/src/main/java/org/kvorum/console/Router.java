@@ -54,8 +54,9 @@ final class Router {
         return sessions.identify(request, route.method())
                 .thenCompose(caller ->
                         admitted(route, new Query(route.method(), parameters, caller), query -> anywhere(route, query)))
-                .handle((json, failure) ->
-                        failure == null ? Access.json(json) : Refusal.of(failure).response());
+                .handle((json, failure) -> failure == null
+                        ? Access.json(json)
+                        : Refusal.of(failure).response());
     }
 
     /** Answers a request that the console of another member has forwarded, after admitting it here too. */
@@ -76,8 +77,8 @@ final class Router {
     private CompletableFuture<String> admitted(Route route, Query query, Route.Handler handler) {
         Supplier<CompletableFuture<String>> action =
                 () -> handler.answer(query).thenApply(JsonElement::toString).toCompletableFuture();
-        var request =
-                Request.withoutKeys(query.method(), route.writes() ? query.parameters().toString() : "");
+        var request = Request.withoutKeys(
+                query.method(), route.writes() ? query.parameters().toString() : "");
         var call = Objects.requireNonNull(query.caller().call());
         return CompletableFuture.completedFuture(query.caller())
                 .thenCompose(caller -> route.admitsItself() ? action.get() : member.admit(request, caller, action))

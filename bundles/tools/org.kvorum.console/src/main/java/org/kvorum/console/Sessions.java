@@ -22,8 +22,9 @@ record Sessions(Member member, ConsoleServices services) {
     /** Returns the caller of a request. Its call must be ended. */
     CompletableFuture<Caller> identify(WebRequest request, Method method) {
         var auth = member.users().auth();
-        var certificate =
-                services.settings().get(Setting.CLIENT_CERT_AUTH) ? request.certificateName() : Optional.<String>empty();
+        var certificate = services.settings().get(Setting.CLIENT_CERT_AUTH)
+                ? request.certificateName()
+                : Optional.<String>empty();
         var call = new Call(method.path(), false, certificate.orElse(""), request::remoteAddress);
         var token = Tokens.presented(request.header("Authorization").orElse(""));
         if (!auth.isEnabled()) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
+import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 
 /** The last slow requests of this member. */
 final class SlowList {

@@ -161,7 +161,8 @@ final class UndoAction implements AutoCloseable {
 
     private static JsonObject report(Undo.Report report) {
         var answer = report.stopped()
-                .map(error -> refused("The undo has stopped, and a new preview shows what is left. " + sentences(error)))
+                .map(error ->
+                        refused("The undo has stopped, and a new preview shows what is left. " + sentences(error)))
                 .orElseGet(JsonObject::new);
         answer.addProperty("revision", report.revision());
         answer.addProperty("source", report.fromBackup() ? "backup" : "history");

@@ -100,7 +100,8 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     KeyUsage usage(KvStore store) {
         return ranges.stream()
                 .map(store::usage)
-                .reduce(new KeyUsage(0, 0), (sum, part) ->
-                        new KeyUsage(sum.keys() + part.keys(), sum.bytes() + part.bytes()));
+                .reduce(
+                        new KeyUsage(0, 0),
+                        (sum, part) -> new KeyUsage(sum.keys() + part.keys(), sum.bytes() + part.bytes()));
     }
 }

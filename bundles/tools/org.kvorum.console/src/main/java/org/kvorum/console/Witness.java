@@ -40,7 +40,8 @@ record Witness(ConsoleServices services, Timeline timeline, Environment environm
     /** Answers one of the constants, or the path of a method with its response in base64. */
     CompletionStage<String> answer(String question) {
         if (question.equals(EVENTS)) {
-            return CompletableFuture.completedFuture(Event.json(timeline.events()).toString());
+            return CompletableFuture.completedFuture(
+                    Event.json(timeline.events()).toString());
         }
         if (question.equals(METRICS)) {
             return CompletableFuture.supplyAsync(this::metrics, loop);

@@ -33,7 +33,10 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
     private String endpoint(MemberInfo info) {
         return info.clientUrls().stream()
                 .findFirst()
-                .filter(url -> members.stream().filter(other -> other.clientUrls().contains(url)).count() == 1)
+                .filter(url -> members.stream()
+                                .filter(other -> other.clientUrls().contains(url))
+                                .count()
+                        == 1)
                 .orElse(Long.toHexString(info.id()));
     }
 
@@ -72,7 +75,8 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
 
     private CompletableFuture<String> ask(String endpoint, String question) {
         var asked = members.stream()
-                .filter(info -> endpoint(info).equals(endpoint) || info.clientUrls().contains(endpoint))
+                .filter(info ->
+                        endpoint(info).equals(endpoint) || info.clientUrls().contains(endpoint))
                 .findFirst();
         if (asked.isEmpty()) {
             return failed("this member does not know it yet");
@@ -82,8 +86,8 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
         }
         return member.cluster()
                 .ask(asked.get().id(), Witness.TOPIC, question, Witness.TIMEOUT)
-                .exceptionallyCompose(failure -> failed(
-                        "no answer at " + String.join(", ", asked.get().peerUrls())))
+                .exceptionallyCompose(failure ->
+                        failed("no answer at " + String.join(", ", asked.get().peerUrls())))
                 .thenCompose(answer ->
                         answer.map(CompletableFuture::completedFuture).orElseGet(() -> failed(Facts.NOT_ASKED)));
     }

@@ -36,7 +36,8 @@ final class ReadingsTest {
         var before = readings(1_000, type, new Sample.Value(Map.of("a", "1"), 5));
         var now = readings(3_000, type, new Sample.Value(Map.of("a", "1"), 15), new Sample.Value(Map.of("a", "2"), 10));
         assertThat(now.rate(before, X)).isEqualTo(10);
-        assertThat(now.rate(before, new Readings.Selector("x", "a", Set.of("1")))).isEqualTo(5);
+        assertThat(now.rate(before, new Readings.Selector("x", "a", Set.of("1"))))
+                .isEqualTo(5);
         assertThat(now.rate(before, Readings.Selector.all("missing"))).isNaN();
     }
 

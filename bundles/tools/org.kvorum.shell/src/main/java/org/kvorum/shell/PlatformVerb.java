@@ -122,7 +122,9 @@ final class PlatformVerb {
     }
 
     private void plugins() {
-        states.list().forEach(plugin -> rows.add("plugin", plugin.file(), plugin.state().word(), plugin.detail()));
+        states.list()
+                .forEach(plugin ->
+                        rows.add("plugin", plugin.file(), plugin.state().word(), plugin.detail()));
     }
 
     private void idleBundles() {

@@ -50,7 +50,8 @@ public final class PluginStates implements InstalledPlugins {
         var bundle = context.getBundle(jar.toUri().toString());
         if (bundle == null) {
             return problem.isEmpty()
-                    ? new Plugin(name, OptionalLong.empty(), State.UNINSTALLED, "a new copy of the jar installs it again")
+                    ? new Plugin(
+                            name, OptionalLong.empty(), State.UNINSTALLED, "a new copy of the jar installs it again")
                     : new Plugin(name, OptionalLong.empty(), State.FAILED, problem);
         }
         var id = OptionalLong.of(bundle.getBundleId());

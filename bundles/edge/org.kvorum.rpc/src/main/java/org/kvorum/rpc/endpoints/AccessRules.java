@@ -67,7 +67,8 @@ record AccessRules(List<String> origins, List<String> hosts) {
                 && !origins.contains(origin)
                 && exchange.certificateName().isPresent();
         if (refused) {
-            exchange.text(403, "A page of another site may use the certificate of a browser only if --cors names it.\n");
+            exchange.text(
+                    403, "A page of another site may use the certificate of a browser only if --cors names it.\n");
         }
         return refused;
     }

@@ -92,7 +92,10 @@ public final class HttpEndpoints {
                 }
             });
         }
-        if (refusesCertificate(exchange) || rules.refusesOtherSite(exchange) || rules.answered(exchange) || exchange.redirectToCleanPath()) {
+        if (refusesCertificate(exchange)
+                || rules.refusesOtherSite(exchange)
+                || rules.answered(exchange)
+                || exchange.redirectToCleanPath()) {
             return HttpBody.IGNORED;
         }
         var current = path.startsWith(OLD_PREFIX) ? PREFIX + path.substring(OLD_PREFIX.length()) : path;

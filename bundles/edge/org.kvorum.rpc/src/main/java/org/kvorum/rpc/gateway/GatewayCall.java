@@ -67,7 +67,12 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
      *
      * @throws RpcException if the timeout is invalid
      */
-    GatewayCall(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway, @Nullable String certificateUser) {
+    GatewayCall(
+            HttpExchange exchange,
+            MountedMethod mounted,
+            MethodDescriptor descriptor,
+            Gateway gateway,
+            @Nullable String certificateUser) {
         super(mounted, gateway.interceptor, exchange.memory(), certificateUser, exchange::remoteAddress);
         this.exchange = exchange;
         this.mounted = mounted;

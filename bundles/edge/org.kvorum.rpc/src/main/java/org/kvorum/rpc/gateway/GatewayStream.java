@@ -37,7 +37,12 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
     private boolean halfClosed;
     private boolean requested;
 
-    GatewayStream(HttpExchange exchange, MountedMethod mounted, MethodDescriptor descriptor, Gateway gateway, @Nullable String certificateUser) {
+    GatewayStream(
+            HttpExchange exchange,
+            MountedMethod mounted,
+            MethodDescriptor descriptor,
+            Gateway gateway,
+            @Nullable String certificateUser) {
         super(exchange, mounted, descriptor, gateway, certificateUser);
     }
 

@@ -35,7 +35,8 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
             MountedMethod mounted,
             RpcMethod.Unary method,
             MethodDescriptor descriptor,
-            Gateway gateway, @Nullable String certificateUser) {
+            Gateway gateway,
+            @Nullable String certificateUser) {
         super(exchange, mounted, descriptor, gateway, certificateUser);
         this.method = method;
         this.body = HttpBody.whole(

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.fake;
 
-import java.util.concurrent.CompletionStage;
-import org.kvorum.api.env.Cancellable;
-import java.time.Duration;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;

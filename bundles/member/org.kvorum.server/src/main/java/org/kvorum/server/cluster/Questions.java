@@ -105,9 +105,13 @@ public final class Questions {
             return none;
         }
         return client.get()
-                .question(sender.get().peerUrls(), new PeerQuestion(memberId, named.topic(), named.ticket()), FETCH_TIMEOUT)
-                .thenCompose(question ->
-                        question.isEmpty() ? none : handler.apply(question.get()).thenApply(Optional::of));
+                .question(
+                        sender.get().peerUrls(),
+                        new PeerQuestion(memberId, named.topic(), named.ticket()),
+                        FETCH_TIMEOUT)
+                .thenCompose(question -> question.isEmpty()
+                        ? none
+                        : handler.apply(question.get()).thenApply(Optional::of));
     }
 
     /** See {@link PeerService#question}. */

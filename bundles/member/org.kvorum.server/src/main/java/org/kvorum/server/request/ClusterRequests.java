@@ -21,7 +21,11 @@ import org.kvorum.server.cluster.Reconfiguration;
 
 /** The requests for the membership. */
 public record ClusterRequests(
-        Dispatcher dispatcher, Membership membership, Reconfiguration reconfiguration, Promotion promotion, Questions questions)
+        Dispatcher dispatcher,
+        Membership membership,
+        Reconfiguration reconfiguration,
+        Promotion promotion,
+        Questions questions)
         implements MemberCluster {
     @Override
     public List<MemberInfo> members() {

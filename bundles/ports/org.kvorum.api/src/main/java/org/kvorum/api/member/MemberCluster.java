@@ -50,8 +50,8 @@ public interface MemberCluster {
      * @param topic as the bundle has given it to {@link #answer}
      * @param timeout the time for the answer. A member that does not take the question is given up after a few seconds
      * @return the answer; empty if the member takes no questions of this topic, as an etcd does. Fails with
-     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not got the question,
-     *     or with {@link ErrorCode#TIMEOUT} if it has got it, but its answer is missing
+     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not got the
+     *     question, or with {@link ErrorCode#TIMEOUT} if it has got it, but its answer is missing
      */
     CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout);
 

@@ -38,8 +38,9 @@ public interface MemberDiagnostics {
     BackupStatus backup();
 
     /**
-     * Lists the timelines in the target of the continuous backup, oldest first; none without a backup. May take minutes,
-     * because it waits for a running restore or proof. Fails with {@link org.kvorum.api.backup.BackupException}.
+     * Lists the timelines in the target of the continuous backup, oldest first; none without a backup. May take
+     * minutes, because it waits for a running restore or proof. Fails with
+     * {@link org.kvorum.api.backup.BackupException}.
      */
     CompletableFuture<List<Timeline>> backupTimelines();
 

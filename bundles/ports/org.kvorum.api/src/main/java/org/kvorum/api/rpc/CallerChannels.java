@@ -13,8 +13,8 @@ public interface CallerChannels {
     /**
      * Returns a channel whose calls have the permissions and the limits of a caller.
      *
-     * @param responseBytesMax a read with a larger response fails with {@link StatusCode#RESOURCE_EXHAUSTED}, before
-     *     it takes that memory; at least a megabyte
+     * @param responseBytesMax a read with a larger response fails with {@link StatusCode#RESOURCE_EXHAUSTED}, before it
+     *     takes that memory; at least a megabyte
      */
     RpcChannel of(Caller caller, long responseBytesMax);
 }

@@ -29,9 +29,9 @@ public interface WebPages {
     CompletionStage<WebResponse> answer(WebRequest request);
 
     /**
-     * Decides whether the member's JSON gateway answers a request below {@code PATH/v3/}; otherwise {@link #answer} does.
-     * Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser sends its certificate for
-     * other sites too, so require something that they cannot send, such as a header of your own.
+     * Decides whether the member's JSON gateway answers a request below {@code PATH/v3/}; otherwise {@link #answer}
+     * does. Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser sends its
+     * certificate for other sites too, so require something that they cannot send, such as a header of your own.
      *
      * @param head the request without its body
      */

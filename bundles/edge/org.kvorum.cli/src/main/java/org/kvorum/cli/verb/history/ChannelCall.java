@@ -41,7 +41,8 @@ record ChannelCall(RpcClient any, Environment environment) implements Connection
         var around = new ChannelCall(client, means.environment());
         var nowhere = OutputStream.nullOutputStream();
         var streams = new Streams(InputStream.nullInputStream(), nowhere, nowhere);
-        var call = new Call("", new Execution(values -> around, streams, around, means.stop()), words, List.of(), flags);
+        var call =
+                new Call("", new Execution(values -> around, streams, around, means.stop()), words, List.of(), flags);
         call.client().cancelOnStop();
         return call;
     }

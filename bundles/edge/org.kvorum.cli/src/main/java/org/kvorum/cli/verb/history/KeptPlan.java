@@ -141,8 +141,8 @@ public final class KeptPlan implements Undo {
             left.addAll(skipped);
             left.addAll(done);
             var back = writer.revisionBefore().stream()
-                    .mapToObj(before -> "To take this back, undo to revision " + before
-                            + "; later changes of others go back too.");
+                    .mapToObj(before ->
+                            "To take this back, undo to revision " + before + "; later changes of others go back too.");
             return report(left, back.toList(), stopped);
         }
     }
