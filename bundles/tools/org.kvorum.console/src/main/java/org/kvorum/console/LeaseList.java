@@ -25,10 +25,10 @@ record LeaseList(Member member) {
     CompletableFuture<JsonObject> list(Query query) {
         long after = query.id("after");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
-        return visible.read(member, query, () -> page(visible, after)).thenCompose(page -> page);
+        return visible.read(member, query, () -> page(visible, after)).thenCompose(LeaseTimes::answer);
     }
 
-    private CompletableFuture<JsonObject> page(VisibleKeys visible, long after) {
+    private LeaseTimes page(VisibleKeys visible, long after) {
         var lessor = member.leases().lessor();
         boolean partly = visible.partly();
         var ids = lessor.leases().stream()
@@ -38,7 +38,8 @@ record LeaseList(Member member) {
                 .toList();
         var following = ids.stream().filter(id -> Long.compareUnsigned(after, id) < 0);
         var first = least(following, Long::compareUnsigned, LEASES_MAX + 1);
-        var times = new LeaseTimes(member);
+        var page = new JsonObject();
+        var times = new LeaseTimes(member, page);
         var leases = new JsonArray();
         first.stream()
                 .limit(LEASES_MAX)
@@ -54,27 +55,26 @@ record LeaseList(Member member) {
                     leases.add(row);
                     times.addTo(row, lease);
                 });
-        var page = new JsonObject();
         page.add("leases", leases);
         page.addProperty("total", ids.size());
         page.addProperty("partly", partly);
         if (LEASES_MAX < first.size()) {
             page.addProperty("next", Long.toHexString(first.get(LEASES_MAX - 1)));
         }
-        return times.then(page);
+        return times;
     }
 
     /** Returns the lease {@code id}. As in etcd, every user may ask for its times. */
     CompletableFuture<JsonObject> one(Query query) {
         long id = query.id("id");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
-        return visible.read(member, query, () -> details(visible, id)).thenCompose(details -> details);
+        return visible.read(member, query, () -> details(visible, id)).thenCompose(LeaseTimes::answer);
     }
 
-    private CompletableFuture<JsonObject> details(VisibleKeys visible, long id) {
+    private LeaseTimes details(VisibleKeys visible, long id) {
         var found = member.leases().lessor().lookup(id);
-        var times = new LeaseTimes(member);
         var shown = new JsonObject();
+        var times = new LeaseTimes(member, shown);
         shown.addProperty("exists", found.isPresent());
         shown.addProperty("id", Long.toHexString(id));
         found.ifPresent(lease -> {
@@ -86,7 +86,7 @@ record LeaseList(Member member) {
             shown.addProperty("partly", keys.size() < lease.keys().size());
             times.addTo(shown, lease);
         });
-        return times.then(shown);
+        return times;
     }
 
     private static List<Bytes> keys(Lessor.LeaseInfo lease, VisibleKeys visible) {

@@ -16,15 +16,17 @@ final class LeaseTimes {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseTimes.class);
 
     private final Member member;
+    private final JsonObject whole;
     private final List<CompletableFuture<?>> questions = new ArrayList<>();
 
-    LeaseTimes(Member member) {
+    LeaseTimes(Member member, JsonObject whole) {
         this.member = member;
+        this.whole = whole;
     }
 
     /**
      * Gives an object the {@code ttl} of a lease, and asks for {@code remaining}, both in seconds. Do not use the
-     * object again before {@link #then}.
+     * object again before {@link #answer}.
      */
     void addTo(JsonObject shown, Lessor.LeaseInfo lease) {
         shown.addProperty("ttl", lease.grantedTtlSeconds());
@@ -45,8 +47,8 @@ final class LeaseTimes {
     }
 
     /** Completes with the answer when the leader has told all times, or has failed to. */
-    CompletableFuture<JsonObject> then(JsonObject answer) {
+    CompletableFuture<JsonObject> answer() {
         return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> answer);
+                .thenApply(all -> whole);
     }
 }

@@ -38,7 +38,7 @@ record LockList(Member member) {
     CompletableFuture<JsonObject> list(Query query) {
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
         return visible.read(member, query, () -> first(find(visible), visible.partly()))
-                .thenCompose(answer -> answer);
+                .thenCompose(LeaseTimes::answer);
     }
 
     /** Returns the keys of each lock. Looks at all leases, since any of them may be that of a holder. */
@@ -64,8 +64,9 @@ record LockList(Member member) {
         return locks;
     }
 
-    private CompletableFuture<JsonObject> first(SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
-        var times = new LeaseTimes(member);
+    private LeaseTimes first(SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
+        var answer = new JsonObject();
+        var times = new LeaseTimes(member, answer);
         var list = new JsonArray();
         var rest = locks.entrySet().iterator();
         for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
@@ -81,11 +82,10 @@ record LockList(Member member) {
                 member.leases().lessor().lookup(queue.get(0).lease()).ifPresent(lease -> times.addTo(shown, lease));
             }
         }
-        var answer = new JsonObject();
         answer.add("locks", list);
         answer.addProperty("partly", partly);
         answer.addProperty("more", rest.hasNext());
-        return times.then(answer);
+        return times;
     }
 
     /** Returns the client of a key; none if it has left meanwhile. */
