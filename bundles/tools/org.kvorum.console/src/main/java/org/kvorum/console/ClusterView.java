@@ -126,7 +126,7 @@ final class ClusterView implements AutoCloseable {
         state.addProperty("version", Member.ETCD_VERSION);
         state.addProperty("clusterVersion", own.clusterVersion());
         state.addProperty("revision", own.revision());
-        state.addProperty("compacted", member.keys().store().compactRevision());
+        state.addProperty("compacted", Math.max(0, member.keys().store().compactRevision()));
         state.addProperty("keys", member.keys().store().keys());
         state.addProperty("leases", member.leases().lessor().size());
         var members = new JsonArray();

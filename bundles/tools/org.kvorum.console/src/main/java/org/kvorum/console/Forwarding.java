@@ -36,7 +36,8 @@ record Forwarding(Member member) {
                         return answerIn(JsonParser.parseString(reply.get()).getAsJsonObject());
                     }
                     if (route.writes()) {
-                        throw silence(Names.of(member.cluster().members(), target), failure);
+                        var title = route.place() == Route.Place.LEADER ? "The leader " : "Member ";
+                        throw silence(title + Names.of(member.cluster().members(), target), failure);
                     }
                     return answers(false, new JsonObject());
                 });
@@ -46,18 +47,18 @@ record Forwarding(Member member) {
         if (failure == null) {
             return new Refusal(
                     Refusal.CONFLICT,
-                    "Member " + name + " is an etcd, or its console has not started. Use kvorumctl for it.");
+                    name + " is an etcd, or its console has not started. Use kvorumctl for it.");
         }
         var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
         return switch (error) {
             case UNREACHABLE ->
                 new Refusal(
                         Refusal.UNAVAILABLE,
-                        "Member " + name + " does not answer, so nothing was done. Check that it runs.");
+                        name + " does not answer, so nothing was done. Check that it runs.");
             case TIMEOUT ->
                 new Refusal(
                         Refusal.UNAVAILABLE,
-                        "Member " + name + " has got the request, but has not answered. Its log tells the outcome.");
+                        name + " has got the request, but has not answered. Its log tells the outcome.");
             default -> Refusal.of(failure);
         };
     }

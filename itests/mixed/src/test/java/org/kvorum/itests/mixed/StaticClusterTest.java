@@ -49,6 +49,7 @@ class StaticClusterTest {
                 }
             }
             checkLeaseRunsOut(cluster);
+            cluster.lead(cluster.first(Kind.ETCD));
             checkConsole(cluster.first(Kind.KVORUM));
             cluster.checkEqual();
             for (var member : cluster.members()) {
@@ -74,7 +75,8 @@ class StaticClusterTest {
         var health = Waiting.until(
                 "the console counts on all members",
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(),
-                body -> body.contains("\"failuresTolerated\":1"));
+                body -> body.contains("\"failuresTolerated\":1")
+                        && body.contains("\"role\":\"leader\",\"state\":\"connected\""));
         assertThat(health).contains("it is an etcd").doesNotContain("does not answer");
     }
 

@@ -52,10 +52,10 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
     public Table table() {
         return new Table(
                 List.of("member", "id", "role", "state", "version", "revision", "db size"),
-                diagnosis.members().stream().map(DiagnosisReply::row).toList());
+                diagnosis.members().stream().map(this::row).toList());
     }
 
-    private static List<String> row(MemberState member) {
+    private List<String> row(MemberState member) {
         var seen = member.observation();
         return List.of(
                 member.name(),
@@ -67,11 +67,18 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
                 seen.map(own -> HumanSize.of(own.status().dbSizeBytes())).orElse(UNKNOWN));
     }
 
-    private static String role(MemberState member) {
+    private String role(MemberState member) {
         if (member.info().learner()) {
             return "learner";
         }
-        return member.observation().filter(Observation::leads).isPresent() ? "leader" : "voter";
+        // For one that works but cannot be asked, the others speak.
+        boolean leads = member.observation()
+                .map(Observation::leads)
+                .orElseGet(() -> member.works()
+                        && diagnosis.members().stream()
+                                .flatMap(other -> other.observation().stream())
+                                .anyMatch(seen -> seen.status().leader() == member.id()));
+        return leads ? "leader" : "voter";
     }
 
     private static String word(Enum<?> constant) {
@@ -88,7 +95,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         json.put("failuresTolerated", diagnosis.failuresTolerated());
         json.put(
                 "members",
-                diagnosis.members().stream().map(DiagnosisReply::json).toList());
+                diagnosis.members().stream().map(this::json).toList());
         json.put(
                 "findings",
                 diagnosis.findings().stream().map(DiagnosisReply::json).toList());
@@ -99,7 +106,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         return json;
     }
 
-    private static Map<String, Object> json(MemberState member) {
+    private Map<String, Object> json(MemberState member) {
         var json = new LinkedHashMap<String, Object>();
         json.put("name", member.name());
         json.put("id", Long.toHexString(member.id()));
@@ -133,7 +140,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         return json;
     }
 
-    private static Map<String, Object> json(Survivor survivor) {
+    private Map<String, Object> json(Survivor survivor) {
         var json = json(survivor.member());
         json.put("loss", survivor.loss());
         return json;
