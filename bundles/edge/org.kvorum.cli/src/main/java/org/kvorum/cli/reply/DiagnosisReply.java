@@ -93,9 +93,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         json.put("summary", diagnosis.summary());
         diagnosis.backup().ifPresent(sentence -> json.put("backup", sentence));
         json.put("failuresTolerated", diagnosis.failuresTolerated());
-        json.put(
-                "members",
-                diagnosis.members().stream().map(this::json).toList());
+        json.put("members", diagnosis.members().stream().map(this::json).toList());
         json.put(
                 "findings",
                 diagnosis.findings().stream().map(DiagnosisReply::json).toList());
