@@ -18,6 +18,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
@@ -147,6 +148,9 @@ final class UndoAction implements AutoCloseable {
     private static String sentences(KvorumException error) {
         if (error.code() == ErrorCode.FUTURE_REVISION) {
             return "This revision does not exist yet.";
+        }
+        if (error.status() == StatusCode.CANCELED) {
+            return "The console stops. Use that of another member.";
         }
         return error.getMessage().equals(error.code().text())
                 ? String.valueOf(Refusal.of(new RequestException(error.code())).getMessage())
