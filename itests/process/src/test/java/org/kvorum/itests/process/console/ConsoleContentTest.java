@@ -194,7 +194,9 @@ final class ConsoleContentTest {
 
     @Test
     void aLimitedUserSeesTheKeysOfHerRanges() throws Exception {
-        putAll(Stream.of("part/a/1", "part/a/2", "part/b/1", "part/b/2", "part/c/1", "part/d/1", "part/e", "part/ee"), 0);
+        putAll(
+                Stream.of("part/a/1", "part/a/2", "part/b/1", "part/b/2", "part/c/1", "part/d/1", "part/e", "part/ee"),
+                0);
         putAll(IntStream.range(100, 350).mapToObj(i -> "part/f/" + i), 0);
         permit("part/a/2", "part/b/2", Permission.Type.READ);
         permit("part/b/", "part/b/11", Permission.Type.READWRITE);
@@ -204,8 +206,7 @@ final class ConsoleContentTest {
         permit("part/f/110", "part/f/340", Permission.Type.READ);
 
         assertThat(level(eve, "")).contains("part/ 234");
-        assertThat(level(eve, "part/"))
-                .containsExactly("part/a/ 1", "part/b/ 1", "part/d/ 1", "part/e", "part/f/ 230");
+        assertThat(level(eve, "part/")).containsExactly("part/a/ 1", "part/b/ 1", "part/d/ 1", "part/e", "part/f/ 230");
         assertThat(level(eve, "part/b/")).containsExactly("part/b/1");
         assertThat(level(eve, "part/f/")).hasSize(230).startsWith("part/f/110").endsWith("part/f/339");
         assertThat(fields(eve.ask("data/keys?prefix=" + encoded("part/")), "keys", "partly"))
@@ -231,8 +232,8 @@ final class ConsoleContentTest {
         long lease = grant(3000);
         putAll(IntStream.range(0, 1000).mapToObj(i -> "find/" + (i % 4 == 0 ? "Web-" : "db-") + i), lease);
         var expected = pairs("find/Web").stream()
-                .map(pair -> encoded(pair.getKey().toString()) + " " + pair.getModRevision() + " "
-                        + Long.toHexString(lease))
+                .map(pair ->
+                        encoded(pair.getKey().toString()) + " " + pair.getModRevision() + " " + Long.toHexString(lease))
                 .toList();
         assertThat(root.all("data/search?prefix=" + encoded("find/") + "&text=" + encoded("wEB"), "entries"))
                 .map(entry -> fields(entry, "key", "revision", "lease"))
@@ -601,7 +602,9 @@ final class ConsoleContentTest {
             })
     void thisNeedsALogin(String path) throws Exception {
         for (var token : List.of("", "wrong.1")) {
-            assertThat(new ConsoleUser(root.http(), root.url(), token).send(path).statusCode())
+            assertThat(new ConsoleUser(root.http(), root.url(), token)
+                            .send(path)
+                            .statusCode())
                     .isEqualTo(401);
         }
     }
