@@ -214,7 +214,10 @@ class Console extends Part {
       .map(key => notice('warn', html`Your edit of <code>${key}</code> is not saved yet.`, back(key)));
   }
 
-  updated() {
+  updated(changed) {
+    if (changed.has('lost')) {
+      publish('lost', Boolean(this.lost));
+    }
     document.title = [this.route.query.key, this.page?.title, 'Kvorum'].filter(Boolean).join(' · ');
   }
 

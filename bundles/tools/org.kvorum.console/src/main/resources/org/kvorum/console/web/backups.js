@@ -42,7 +42,7 @@ export default class Backups extends Part {
   tiles({target, writer, lagMillis, lastImage, lastProof, problems}) {
     const now = state.health?.now ?? Date.now();
     const moment = (picture, name, millis) =>
-      tile(picture, name, millis ? capital(ago(millis, now)) : 'Not yet', millis ? time(millis) : '');
+      tile(picture, name, millis ? capital(ago(millis, now)) : 'Never', millis ? time(millis) : '');
     const lag = lagMillis ? `${measured(lagMillis / 1000)} s behind` : problems.length ? 'Fails' : 'Up to date';
     return html`<dl class="tiles">
       ${tile('archive', 'Continuous backup', writer ? lag : 'No writer',

@@ -26,7 +26,7 @@ const EVENTS = {
 /** Is the cluster well? The answer of doctor, and what has happened lately. */
 export default class Overview extends Part {
   static properties = {samples: {state: true}, allEvents: {state: true}};
-  static follows = ['cluster', 'health'];
+  static follows = ['cluster', 'health', 'lost'];
 
   start() {
     const renew = async signal => {
@@ -55,11 +55,11 @@ export default class Overview extends Part {
 
   verdict() {
     const {health} = state;
-    const unknown = this.lost ? 'The state of the cluster is unknown.' : 'Checking the cluster…';
+    const unknown = state.lost ? 'The state of the cluster is unknown.' : 'Checking the cluster…';
     const [, first, rest] = /^(.*?)(?:(?<=\.) (.*))?$/s.exec(health?.summary ?? unknown);
-    return html`<section class="hero ${verdictOf(health, this.lost).tone}">
+    return html`<section class="hero ${verdictOf(health, state.lost).tone}">
       ${this.ring()}
-      <div aria-live="polite"><h1 id="verdict">${first}</h1><p>${health ? rest : this.lost}</p></div>
+      <div aria-live="polite"><h1 id="verdict">${first}</h1><p>${rest}</p></div>
     </section>`;
   }
 
@@ -75,10 +75,11 @@ export default class Overview extends Part {
     if (!backup) {
       return shown('None', html`No member has <code>--backup-to</code>`, 'warn');
     }
-    const age = backup.lastProof ? capital(ago(backup.lastProof, now)) : 'Not yet';
+    const age = backup.lastProof ? capital(ago(backup.lastProof, now)) : 'Never';
+    const untested = html`The backup runs. <code>--backup-verify-interval</code> tests it`;
     return backup.problems.length
       ? shown(age, `The backup has ${count(backup.problems.length, 'problem')}`, 'bad')
-      : shown(age, backup.lastProof ? 'Restored in a test, and whole' : 'No test has restored it so far');
+      : shown(age, backup.lastProof ? 'Restored in a test, and whole' : untested);
   }
 
   spaceTile({space}) {
@@ -136,7 +137,7 @@ export default class Overview extends Part {
   render() {
     const {cluster, health} = state;
     if (!cluster) {
-      return html`${this.verdict()}${this.lost ? '' : loading()}`;
+      return html`${this.verdict()}${state.lost ? '' : loading()}`;
     }
     const chart = (name, unit, lines) =>
       html`<kvorum-chart name=${name} unit=${unit} span=${SECONDS} .lines=${lines}></kvorum-chart>`;

@@ -150,8 +150,8 @@ class Pair extends Part {
   editor(draft) {
     const typed = ({target}) => this.keep(this.name, {...draft, text: target.value, problem: target.problem});
     return html`<div class="body">
-        <kvorum-editor label="New value" .language=${draft.language} .value=${draft.text} @input=${typed}>
-        </kvorum-editor>
+        <kvorum-editor .label=${'New value'} .language=${draft.language} .value=${draft.text}
+          @input=${typed}></kvorum-editor>
         ${draft.problem ? notice('warn', draft.problem) : ''}
       </div>
       <div class="foot">
@@ -171,7 +171,7 @@ class Pair extends Part {
       <div class="body">
         ${chosen === HISTORY
           ? html`<kvorum-versions .pair=${pair}></kvorum-versions>`
-          : html`<kvorum-editor label="Value" .readOnly=${true} .language=${shown.language} .value=${shown.text}>
+          : html`<kvorum-editor .readOnly=${true} .language=${shown.language} .value=${shown.text}>
             </kvorum-editor>`}
       </div>`;
   }

@@ -11,6 +11,8 @@ export const state = {
   cluster: undefined,
   /** The verdict of doctor; undefined while that is not known. */
   health: undefined,
+  /** Whether the last request for these facts has failed. */
+  lost: false,
   /** Edits that are not saved, by the name of their key. They outlive the page. */
   drafts: new Map(),
   /** The colours: light or dark. */

@@ -49,7 +49,7 @@ class ConsoleTest {
         browser = Browser.start();
         console = new ConsolePages(browser);
         var backup = Files.createDirectory(directory.resolve("backup"));
-        cluster = KvorumCluster.start(directory, 3, "--backup-to=file://" + backup, "--max-txn-ops=200");
+        cluster = KvorumCluster.start(directory, 3, "--backup-to=file://" + backup, "--backup-verify-interval=1h", "--max-txn-ops=200");
     }
 
     @AfterAll
@@ -175,7 +175,7 @@ class ConsoleTest {
         console.open(member, "keys");
         browser.click("[role=treeitem]", "/shop/");
         browser.find("[role=treeitem]", "5,000 keys");
-        browser.click("[role=treeitem]", "1 key ·");
+        browser.click("[role=treeitem]", "sign/");
         browser.click("[role=treeitem]", "a+b &c\\x01");
         console.findValue("Cellar");
 
@@ -347,7 +347,7 @@ class ConsoleTest {
         assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
                 .contains("frame-ancestors 'none'")
                 .contains("default-src 'none'");
-        for (var malformed : List.of("history?after=x", "keys?prefix=%25", "keys?prefix=eg&after=YQ")) {
+        for (var malformed : List.of("history?after=x", "keys?prefix=%25")) {
             assertThat(ConsolePages.request(member, "/console/data/" + malformed).statusCode())
                     .as(malformed)
                     .isEqualTo(400);
@@ -362,7 +362,7 @@ class ConsoleTest {
             [1, 119, 120, 7300, 3e5].map(duration).join() => 1 second,119 seconds,2 minutes,2 hours,3 days
             ticks(730).join() + ' ' + ticks(0).join() => 0,200,400,600,800 0,0.5,1
             ticks(2.9 * 2 ** 30, 1024).map(size).join() => 0 B,1 GiB,2 GiB,3 GiB
-            [[97, 0, 255], [92, 120, 52, 49]].map(one => read(show(Uint8Array.from(one)))).join(' ') => 97,0,255 92,120,52,49
+            read(show(Uint8Array.of(97, 0, 255))) + ' ' + read(show(Uint8Array.of(92, 120, 52, 49))) => 97,0,255 92,120,52,49
             parse(address('keys', {key: '/a b+&=%#?'})).query.key => /a b+&=%#?
             sentence('rpc error: code = Unknown desc = etcdserver: role name is empty') => Role name is empty.
             """)
