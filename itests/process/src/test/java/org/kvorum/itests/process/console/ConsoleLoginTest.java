@@ -108,7 +108,7 @@ class ConsoleLoginTest {
             });
             var unused = browser.errors();
             var console = new ConsolePages(browser);
-            browser.find("#verdict", "The cluster is healthy.");
+            browser.find(".hero", "it can count on 1 of 1 voter");
 
             console.go("users");
             addAdministrator(console, "root");
@@ -125,7 +125,7 @@ class ConsoleLoginTest {
             browser.click("#save", "");
             browser.find(".toasts", "Saved");
             console.go("");
-            browser.find("#verdict", "The cluster is healthy.");
+            browser.find(".hero", "it can count on 1 of 1 voter");
             assertThat(browser.errors()).isEmpty();
         }
     }
