@@ -38,10 +38,8 @@ final class ConsoleValuesTest {
         started.add(browser);
         cluster = KvorumCluster.start(directory, 1);
         started.add(cluster);
-        KvorumCluster.await(
-                "the console",
-                () -> Optional.of(ConsolePages.request(cluster.member(0), "/console/"))
-                        .filter(page -> page.statusCode() == 200));
+        KvorumCluster.await("the console", () -> Optional.of(ConsolePages.request(cluster.member(0), "/console/"))
+                .filter(page -> page.statusCode() == 200));
         browser.open(cluster.member(0).clientUrl() + "/console/");
         // The page only gives the import map and the security policy; ConsoleTest judges what it logs.
         browser.run("document.body.replaceChildren(); return true");
