@@ -56,7 +56,6 @@ record Sessions(Member member, ConsoleServices services) {
         session.addProperty("root", root);
         session.addProperty("byCertificate", known && caller.token().isEmpty());
         session.addProperty("certificate", Objects.requireNonNull(caller.call()).certificateName());
-        session.addProperty("gateway", true);
         session.add("pages", pages());
         session.add("member", self());
         if (known && !root) {

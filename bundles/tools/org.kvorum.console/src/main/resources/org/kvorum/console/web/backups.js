@@ -9,6 +9,8 @@ import './undo.js';
 const RENEWAL = 5000;
 const IMAGES_MAX = 10;
 
+const revision = value => (value === undefined ? '?' : number(value));
+
 /** The moments that can be reached, a snapshot as a file, and the undo of a prefix. */
 export default class Backups extends Part {
   static properties = {backup: {state: true}, received: {state: true}};
@@ -75,7 +77,7 @@ export default class Backups extends Part {
       <td class="unbroken">${span.source}</td>
       <td class="unbroken">${span.from ? time(span.from) : 'Not known'}</td>
       <td class="unbroken">${span.to ? time(span.to) : 'Now'}</td>
-      <td class="number">${number(span.firstRevision)} to ${number(span.lastRevision)}</td>
+      <td class="number">${revision(span.firstRevision)} to ${revision(span.lastRevision)}</td>
       <td class="wide">${span.from ? band(span) : ''}</td>
     </tr>`;
     const columns = ['Source', 'From', 'To', '#Revisions', '_Picture'];
@@ -85,9 +87,10 @@ export default class Backups extends Part {
 
   images({timelines}) {
     const images = timelines.flatMap(timeline => timeline.images).sort((left, right) => right.time - left.time);
-    const proof = ({proven}) => (proven ? badge('good', `Restored at ${clock(proven)}`) : badge('', 'Not tested'));
+    const tested = proven => (proven ? badge('good', `Restored at ${clock(proven)}`) : badge('', 'Not tested'));
+    const proof = ({proven, usable}) => (usable ? tested(proven) : badge('bad', 'Not usable'));
     const row = image => html`<tr>
-      <td class="unbroken">${time(image.time)}</td><td class="number">${number(image.revision)}</td>
+      <td class="unbroken">${time(image.time)}</td><td class="number">${revision(image.revision)}</td>
       <td class="number">${size(image.bytes)}</td>
       <td class="wide">${proof(image)}</td>
     </tr>`;
@@ -109,7 +112,7 @@ export default class Backups extends Part {
     return html`${heading('Backups', 'The way back, for a prefix or for the whole cluster.', download)}
       ${this.when(this.backup, backup => html`
         ${backup.target ? this.tiles(backup) : notice('warn', off)}
-        ${backup.problems.map(problem => notice('bad', problem))}
+        ${[...new Set([backup, ...backup.timelines].flatMap(one => one.problems))].map(text => notice('bad', text))}
         ${this.moments(backup)}
         <kvorum-undo .query=${this.query}></kvorum-undo>
         ${backup.target ? this.images(backup) : ''}`)}`;

@@ -72,7 +72,8 @@ class Undo extends Part {
 
   render() {
     const {result} = this;
-    const done = result && notice(result.refused ? 'bad' : 'good', result.refused ?? `Done: ${summary(result)}.`);
+    const counts = result?.restored === undefined ? '' : `Done: ${summary(result)}.`;
+    const done = result && notice(result.refused ? 'bad' : 'good', `${result.refused ?? ''} ${counts}`);
     return panel('Undo a prefix', html`<div class="body">
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
           <label class="grow">Keys that begin with

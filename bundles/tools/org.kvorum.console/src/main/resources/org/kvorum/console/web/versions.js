@@ -7,6 +7,7 @@ import {Part, count, empty, number, time} from './ui.js';
 import {views} from './value.js';
 
 const VERSIONS_AT_ONCE = 10;
+const ROWS_MAX = 2000;
 
 /** Returns when revisions were written, as texts by revision. The member knows some times only roughly. */
 export async function timesOf(revisions, signal) {
@@ -30,8 +31,11 @@ export async function comparison(key, [before, after], titles) {
           side(each.left, each.leftNumber, each.changed && each.left !== null ? 'removed' : ''),
           side(each.right, each.rightNumber, each.changed && each.right !== null ? 'added' : ''),
         ];
+  const rows = await differences(left, right);
+  const cut = `${count(rows.length - ROWS_MAX, 'further row')} not shown. Save the values to compare them in full.`;
   return html`<div class="differences" role="group" aria-label="Differences" tabindex="0">
-    ${titles.map(title => html`<strong>${title}</strong>`)}${(await differences(left, right)).map(row)}
+    ${titles.map(title => html`<strong>${title}</strong>`)}${rows.slice(0, ROWS_MAX).map(row)}
+    ${rows.length > ROWS_MAX ? html`<span class="skipped">${cut}</span>` : ''}
   </div>`;
 }
 
