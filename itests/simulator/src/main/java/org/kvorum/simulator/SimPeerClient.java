@@ -182,7 +182,10 @@ final class SimPeerClient implements PeerClient {
 
     @Override
     public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
-        return ask(urls, timeout, target -> CompletableFuture.completedFuture(target.service().question(question)));
+        return ask(
+                urls,
+                timeout,
+                target -> CompletableFuture.completedFuture(target.service().question(question)));
     }
 
     @Override

@@ -46,15 +46,12 @@ record Forwarding(Member member) {
     private static Refusal silence(String name, @Nullable Throwable failure) {
         if (failure == null) {
             return new Refusal(
-                    Refusal.CONFLICT,
-                    name + " is an etcd, or its console has not started. Use kvorumctl for it.");
+                    Refusal.CONFLICT, name + " is an etcd, or its console has not started. Use kvorumctl for it.");
         }
         var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
         return switch (error) {
             case UNREACHABLE ->
-                new Refusal(
-                        Refusal.UNAVAILABLE,
-                        name + " does not answer, so nothing was done. Check that it runs.");
+                new Refusal(Refusal.UNAVAILABLE, name + " does not answer, so nothing was done. Check that it runs.");
             case TIMEOUT ->
                 new Refusal(
                         Refusal.UNAVAILABLE,

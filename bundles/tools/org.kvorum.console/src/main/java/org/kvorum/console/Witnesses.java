@@ -86,8 +86,8 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
         }
         return member.cluster()
                 .ask(asked.get().id(), Witness.TOPIC, question, Witness.TIMEOUT)
-                .exceptionallyCompose(failure ->
-                        failed("it was asked at " + String.join(", ", asked.get().peerUrls())))
+                .exceptionallyCompose(failure -> failed(
+                        "it was asked at " + String.join(", ", asked.get().peerUrls())))
                 .thenCompose(answer ->
                         answer.map(CompletableFuture::completedFuture).orElseGet(() -> failed(Facts.NOT_ASKED)));
     }

@@ -71,7 +71,8 @@ class StaticClusterTest {
     /** The console cannot examine an etcd, and must not hold that against it. */
     private static void checkConsole(MixedMember member) {
         var http = HttpClient.newHttpClient();
-        var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/console/data/health")).build();
+        var request = HttpRequest.newBuilder(URI.create(member.clientUrl() + "/console/data/health"))
+                .build();
         var health = Waiting.until(
                 "the console counts on all members",
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(),

@@ -77,7 +77,8 @@ final class ConsoleCertificatesTest {
     void withoutAuthenticationEveryCertificateMayDoEverything() throws Exception {
         // This member has no gateway of its own.
         var page = browser("kube-etcd-healthcheck-client", 1);
-        var session = await("the console", () -> Optional.of(page.read("session")).filter(got -> got.statusCode() == 200));
+        var session =
+                await("the console", () -> Optional.of(page.read("session")).filter(got -> got.statusCode() == 200));
 
         assertThat(session.version()).isEqualTo(HttpClient.Version.HTTP_2);
         assertThat(fields(PageClient.json(session), "authentication", "valid", "root", "certificate"))
@@ -101,9 +102,9 @@ final class ConsoleCertificatesTest {
         openWebSocket(page, page.url()).abort();
         assertThatThrownBy(() -> openWebSocket(page, foreign))
                 .cause()
-                .isInstanceOfSatisfying(
-                        WebSocketHandshakeException.class,
-                        refused -> assertThat(refused.getResponse().statusCode()).isEqualTo(403));
+                .isInstanceOfSatisfying(WebSocketHandshakeException.class, refused -> assertThat(
+                                refused.getResponse().statusCode())
+                        .isEqualTo(403));
     }
 
     @Test
@@ -117,18 +118,26 @@ final class ConsoleCertificatesTest {
                 .containsExactly("true", "root", "true", "true");
         root.v3("kv/put", "{key:'Yg=='}");
         PageClient.json(root.act("defragment?member=" + other));
-        assertThat(root.post("/console/v3/maintenance/snapshot", "{}", "Kvorum-Console", "1").body()).contains("blob");
+        assertThat(root.post("/console/v3/maintenance/snapshot", "{}", "Kvorum-Console", "1")
+                        .body())
+                .contains("blob");
         assertThat(root.post(STATUS, "{}").body()).startsWith("CommonName of client");
 
         var eve = browser("eve", 0);
         assertThat(eve.v3("kv/range", "{key:'YQ=='}").has("kvs")).isTrue();
-        assertThat(eve.post("/console/v3/kv/put", "{\"key\":\"YQ==\"}", "Kvorum-Console", "1").statusCode()).isEqualTo(403);
+        assertThat(eve.post("/console/v3/kv/put", "{\"key\":\"YQ==\"}", "Kvorum-Console", "1")
+                        .statusCode())
+                .isEqualTo(403);
         assertThat(eve.act("defragment?member=" + other).statusCode()).isEqualTo(403);
         var watch = eve.request("/console/v3/watch")
                 .header("Kvorum-Console", "1")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"YQ==\",\"start_revision\":1}}"));
-        try (var lines = eve.http().send(watch.build(), HttpResponse.BodyHandlers.ofLines()).body()) {
-            assertThat(lines.filter(line -> !line.contains("\"created\"") || line.contains("canceled")).findFirst())
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"create_request\":{\"key\":\"YQ==\",\"start_revision\":1}}"));
+        try (var lines = eve.http()
+                .send(watch.build(), HttpResponse.BodyHandlers.ofLines())
+                .body()) {
+            assertThat(lines.filter(line -> !line.contains("\"created\"") || line.contains("canceled"))
+                            .findFirst())
                     .hasValueSatisfying(line -> assertThat(line).contains("events"));
         }
         awaitHealthyMembers(eve);
@@ -138,11 +147,13 @@ final class ConsoleCertificatesTest {
     @Order(4)
     void theHolderOfAnotherCertificateLogsInWithAPassword() throws Exception {
         var nobody = browser("nobody", 0);
-        assertThat(fields(nobody.data("session"), "valid", "user", "certificate")).containsExactly("false", "", "nobody");
+        assertThat(fields(nobody.data("session"), "valid", "user", "certificate"))
+                .containsExactly("false", "", "nobody");
         assertThat(nobody.read("slow").statusCode()).isEqualTo(401);
 
         var root = nobody.as("root", "root");
-        assertThat(fields(root.data("session"), "valid", "user", "byCertificate")).containsExactly("true", "root", "false");
+        assertThat(fields(root.data("session"), "valid", "user", "byCertificate"))
+                .containsExactly("true", "root", "false");
         assertThat(root.v3("auth/user/list", "{}").toString()).contains("eve");
     }
 
@@ -185,6 +196,8 @@ final class ConsoleCertificatesTest {
         var tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
         return new PageClient(
-                HttpClient.newBuilder().sslContext(tls).build(), secure(cluster.member(member).clientUrl()), "");
+                HttpClient.newBuilder().sslContext(tls).build(),
+                secure(cluster.member(member).clientUrl()),
+                "");
     }
 }

@@ -97,8 +97,11 @@ final class ConsoleClusterTest {
             var refused = page.post(path, "{}", "Origin", "https://other.example");
             var allowed = page.post(path, "{}", "Origin", "https://other.example", "Kvorum-Console", "1");
             var proxied = page.post(path, "{}", "Kvorum-Console", "1", "X-Forwarded-For", "192.0.2.1");
-            assertThat(List.of(refused, allowed, proxied)).extracting(HttpResponse::statusCode).containsExactly(403, 200, 403);
-            assertThat(allowed.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
+            assertThat(List.of(refused, allowed, proxied))
+                    .extracting(HttpResponse::statusCode)
+                    .containsExactly(403, 200, 403);
+            assertThat(allowed.headers().firstValue("Access-Control-Allow-Origin"))
+                    .isEmpty();
         }
 
         // The member that the stranger names has no question with this ticket.
@@ -107,7 +110,8 @@ final class ConsoleClusterTest {
                 cluster.member(0).unit().peerUrl(),
                 "");
         var forged = "/kvorum/question/" + id(cluster.member(1)) + "/console.request/guess";
-        assertThat(peerPort.post(forged, "{\"path\":\"data/settings\"}").statusCode()).isEqualTo(404);
+        assertThat(peerPort.post(forged, "{\"path\":\"data/settings\"}").statusCode())
+                .isEqualTo(404);
     }
 
     @Test
@@ -118,7 +122,8 @@ final class ConsoleClusterTest {
         var other = cluster.anyBut(leader, asking);
         var page = at(asking);
 
-        assertThat(PageClient.json(page.act("defragment?member=" + id(other))).isEmpty()).isTrue();
+        assertThat(PageClient.json(page.act("defragment?member=" + id(other))).isEmpty())
+                .isTrue();
         awaitAudit(other, "", "Defragment");
 
         PageClient.json(page.act("engine?name=memory&member=" + id(other)));
@@ -131,7 +136,8 @@ final class ConsoleClusterTest {
         long before = System.currentTimeMillis();
         PageClient.json(page.act("lead?target=" + id(other)));
         assertThat(cluster.awaitLeader()).isSameAs(other);
-        assertThat(awaitEvent(page, other.name() + " became the leader", before)).hasSize(1);
+        assertThat(awaitEvent(page, other.name() + " became the leader", before))
+                .hasSize(1);
 
         assertThat(page.data("slow?member=" + id(other)).keySet()).containsExactlyInAnyOrder("answers", "requests");
         assertThat(page.data("slow?member=1").get("answers").getAsBoolean()).isFalse();
@@ -192,7 +198,8 @@ final class ConsoleClusterTest {
         var kv = leader.client().getKVClient();
         int rounds = 0;
         while (rounds < 2) {
-            var polled = CompletableFuture.supplyAsync(() -> page.data("cluster?seen=" + page.data("cluster").get("tag").getAsString()));
+            var polled = CompletableFuture.supplyAsync(() ->
+                    page.data("cluster?seen=" + page.data("cluster").get("tag").getAsString()));
             while (!polled.isDone()) {
                 get(kv.put(bytes("load"), bytes("")));
             }
@@ -205,7 +212,8 @@ final class ConsoleClusterTest {
         long compacted = get(kv.put(bytes("load"), bytes(""))).getHeader().getRevision();
         long before = System.currentTimeMillis();
         get(kv.compact(compacted));
-        assertThat(awaitEvent(page, "compacted up to revision " + compacted, before)).hasSize(1);
+        assertThat(awaitEvent(page, "compacted up to revision " + compacted, before))
+                .hasSize(1);
 
         for (var member : cluster.members()) {
             await("the sizes of " + member.name(), () -> {
@@ -221,7 +229,8 @@ final class ConsoleClusterTest {
         assertThat(texts(state, "members", "name")).containsExactly("m1", "m2", "m3");
         assertThat(texts(state, "members", "quota")).containsOnly(Long.toString(QUOTA));
         assertThat(state.get("leader").getAsString()).isEqualTo(id(leader));
-        assertThat(Stream.of("term", "revision", "compacted", "keys", "leases").map(name -> state.get(name).getAsLong()))
+        assertThat(Stream.of("term", "revision", "compacted", "keys", "leases")
+                        .map(name -> state.get(name).getAsLong()))
                 .containsExactly(KvorumCluster.status(leader).getRaftTerm(), compacted, compacted, 2L, 1L);
     }
 
@@ -246,8 +255,14 @@ final class ConsoleClusterTest {
         assertThat(health.getAsJsonObject("space").get("limit").getAsString()).isEqualTo("quota");
         assertThat(texts(health, "members", "state")).containsOnly("healthy");
         assertThat(eve.data("health").toString()).contains("quota").doesNotContain("secret");
-        assertThat(eve.data("history?member=" + id(other)).getAsJsonObject("top").isEmpty()).isTrue();
-        assertThat(root.data("history?member=" + id(other)).getAsJsonObject("top").isEmpty()).isFalse();
+        assertThat(eve.data("history?member=" + id(other))
+                        .getAsJsonObject("top")
+                        .isEmpty())
+                .isTrue();
+        assertThat(root.data("history?member=" + id(other))
+                        .getAsJsonObject("top")
+                        .isEmpty())
+                .isFalse();
         assertThat(eve.data("session").get("permissions"))
                 .isEqualTo(JsonParser.parseString("[{key:YQ,end:'',read:true,write:false}]"));
 
@@ -268,9 +283,11 @@ final class ConsoleClusterTest {
         var page = at(asking);
         var first = cluster.member(1);
         first.process().freeze();
-        assertThat(page.act("defragment?member=" + id(first)).body()).contains("m2 does not answer, so nothing was done");
+        assertThat(page.act("defragment?member=" + id(first)).body())
+                .contains("m2 does not answer, so nothing was done");
         first.kill();
-        assertThat(page.data("history?member=" + id(first)).get("answers").getAsBoolean()).isFalse();
+        assertThat(page.data("history?member=" + id(first)).get("answers").getAsBoolean())
+                .isFalse();
         var degraded = awaitVerdictOfDoctor(asking, 0, "--user=root:root");
         assertThat(texts(degraded, "members", "state")).containsExactly("healthy", "down", "healthy");
         assertThat(texts(page.data("cluster"), "members", "answers")).containsExactly("true", "false", "true");
@@ -305,14 +322,17 @@ final class ConsoleClusterTest {
         var program = MemberProcess.program();
         var installed = program.resolveSibling("kvorumctl");
         var command = new ArrayList<>(List.of(
-                (Files.exists(installed) ? installed : program.resolveSibling("distro/target/kvorum/bin/kvorumctl")).toString(),
+                (Files.exists(installed) ? installed : program.resolveSibling("distro/target/kvorum/bin/kvorumctl"))
+                        .toString(),
                 "--endpoints=" + member.clientUrl(),
                 "--command-timeout=10s",
                 "-w=json",
                 "doctor"));
         command.addAll(List.of(flags));
         try {
-            var process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+            var process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
             var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor();
             return JsonParser.parseString(output).getAsJsonObject();
@@ -337,7 +357,8 @@ final class ConsoleClusterTest {
         await("a sample", () -> {
             MemberProcess.pause(Duration.ofMillis(200));
             return Optional.of(page.data("history?after=" + after + "&member=" + id(member)))
-                    .filter(got -> got.has("times") && !got.getAsJsonArray("times").isEmpty());
+                    .filter(got ->
+                            got.has("times") && !got.getAsJsonArray("times").isEmpty());
         });
         return page.data("history?member=" + id(member));
     }
@@ -350,7 +371,9 @@ final class ConsoleClusterTest {
     }
 
     private static double total(JsonObject history, String series) {
-        return numbers(history, series).stream().mapToDouble(rate -> rate * INTERVAL_MILLIS / 1000).sum();
+        return numbers(history, series).stream()
+                .mapToDouble(rate -> rate * INTERVAL_MILLIS / 1000)
+                .sum();
     }
 
     private JsonObject shown(JsonObject state, ClusterMember member) {
@@ -358,7 +381,10 @@ final class ConsoleClusterTest {
     }
 
     private String engineOf(PageClient page, ClusterMember member) {
-        return page.data("platform?member=" + id(member)).getAsJsonObject("storage").get("engine").getAsString();
+        return page.data("platform?member=" + id(member))
+                .getAsJsonObject("storage")
+                .get("engine")
+                .getAsString();
     }
 
     /** Waits until a member has recorded an action with its user, and with the address of the browser. */

@@ -71,7 +71,8 @@ class ConsoleLoginTest {
             browser.find(".empty", "Waiting for changes");
             console.go("members");
             browser.find(".member", "Leader");
-            assertThat(browser.run("return document.querySelectorAll('main button').length")).isEqualTo(0L);
+            assertThat(browser.run("return document.querySelectorAll('main button').length"))
+                    .isEqualTo(0L);
             console.go("settings");
             browser.find(".empty", "Only for administrators");
             for (var page : List.of("overview", "performance", "leases")) {

@@ -58,7 +58,8 @@ record ConsolePages(Browser browser) {
     /** Waits until the page has loaded, and checks its accessibility and that it fits the screen. */
     void check() throws IOException {
         browser.await("document.querySelector('h1') && !document.querySelector('.loading')");
-        var address = browser.run("return `${location.hash} at ${innerWidth} px`").toString();
+        var address =
+                browser.run("return `${location.hash} at ${innerWidth} px`").toString();
         assertThat(browser.violations()).as(address).isEmpty();
         assertThat(browser.run("return document.documentElement.scrollWidth <= innerWidth"))
                 .as(address + " fits the screen")

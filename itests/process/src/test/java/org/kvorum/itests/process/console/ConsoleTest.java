@@ -49,7 +49,8 @@ class ConsoleTest {
         browser = Browser.start();
         console = new ConsolePages(browser);
         var backup = Files.createDirectory(directory.resolve("backup"));
-        cluster = KvorumCluster.start(directory, 3, "--backup-to=file://" + backup, "--backup-verify-interval=1h", "--max-txn-ops=200");
+        cluster = KvorumCluster.start(
+                directory, 3, "--backup-to=file://" + backup, "--backup-verify-interval=1h", "--max-txn-ops=200");
     }
 
     @AfterAll
@@ -86,7 +87,9 @@ class ConsoleTest {
     }
 
     private long put(String key, ByteSequence value) throws Exception {
-        return get(member.client().getKVClient().put(bytes(key), value)).getHeader().getRevision();
+        return get(member.client().getKVClient().put(bytes(key), value))
+                .getHeader()
+                .getRevision();
     }
 
     private List<String> value(String key) throws Exception {
@@ -227,7 +230,9 @@ class ConsoleTest {
         var password = Base64.getEncoder().encodeToString("hunter2".getBytes(UTF_8));
         console.open(member, "watch?prefix=/registry/");
         browser.find(".empty", "Waiting for changes");
-        put("/registry/secrets/shop/login", kubernetes("Secret", "login", field(2, field(1, "a") + field(2, "hunter2"))));
+        put(
+                "/registry/secrets/shop/login",
+                kubernetes("Secret", "login", field(2, field(1, "a") + field(2, "hunter2"))));
         long revision = put("/registry/pods/shop/web-0", kubernetes("Pod", "web-0", field(2, field(10, "node-7"))));
         assertThat(browser.find("tbody tr", "Pod web-0").getText()).containsPattern("\\d\\d:\\d\\d:\\d\\d");
         assertThat(browser.text("main")).contains("/registry/secrets/").doesNotContain("hunter2", password);
@@ -241,7 +246,8 @@ class ConsoleTest {
 
         console.go("keys?key=/registry/secrets/shop/login");
         browser.find(".empty", "This value is a secret");
-        assertThat(browser.run("return !document.querySelector('kvorum-editor')")).isEqualTo(true);
+        assertThat(browser.run("return !document.querySelector('kvorum-editor')"))
+                .isEqualTo(true);
         browser.click("button", "Show the secret");
         console.findValue(password);
     }
@@ -306,7 +312,8 @@ class ConsoleTest {
         int end = content.length - SHA_256_BYTES;
         assertThat(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(content, end)))
                 .isEqualTo(Arrays.copyOfRange(content, end, content.length));
-        assertThat(new String(content, StandardCharsets.ISO_8859_1).contains("in the file")).isTrue();
+        assertThat(new String(content, StandardCharsets.ISO_8859_1).contains("in the file"))
+                .isTrue();
     }
 
     @Test
@@ -348,7 +355,8 @@ class ConsoleTest {
                 .contains("frame-ancestors 'none'")
                 .contains("default-src 'none'");
         for (var malformed : List.of("history?after=x", "keys?prefix=%25")) {
-            assertThat(ConsolePages.request(member, "/console/data/" + malformed).statusCode())
+            assertThat(ConsolePages.request(member, "/console/data/" + malformed)
+                            .statusCode())
                     .as(malformed)
                     .isEqualTo(400);
         }
@@ -371,7 +379,6 @@ class ConsoleTest {
         assertThat(browser.runAsync("""
                 Promise.all(['format', 'api', 'address'].map(name => import(`/console/${name}.js`))).then(modules => {
                     with (Object.assign({}, ...modules)) {
-                        arguments[0](""" + expression + ")}})"))
-                .isEqualTo(expected);
+                        arguments[0](""" + expression + ")}})")).isEqualTo(expected);
     }
 }

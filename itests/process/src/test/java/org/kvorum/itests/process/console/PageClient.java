@@ -3,7 +3,6 @@ package org.kvorum.itests.process.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.itests.process.console.PageClient.objects;
-import static org.kvorum.itests.process.console.PageClient.texts;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -42,7 +41,8 @@ record PageClient(HttpClient http, String url, String token) {
 
     /** Calls a method of the gateway that must not be refused. Names in the request need no quotes. */
     JsonObject v3(String method, String request) {
-        return json(post("/console/v3/" + method, JsonParser.parseString(request).toString(), "Kvorum-Console", "1"));
+        return json(
+                post("/console/v3/" + method, JsonParser.parseString(request).toString(), "Kvorum-Console", "1"));
     }
 
     /** Adds the user {@code root}, and {@code eve} who may read the key {@code a}; the passwords are the names. */
@@ -72,7 +72,8 @@ record PageClient(HttpClient http, String url, String token) {
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request) {
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join();
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     static JsonObject json(HttpResponse<String> response) {
