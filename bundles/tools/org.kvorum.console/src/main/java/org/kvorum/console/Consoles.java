@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
+import org.kvorum.console.request.ConsoleServices;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Dictionary;
