@@ -7,7 +7,7 @@ import {changes, may, publish, state} from './state.js';
 import {Part, empty, failed, fieldsOf, icon, iconButton, loading, notice} from './ui.js';
 import {verdictOf} from './verdict.js';
 
-/** The module of a page has its name, and is loaded when the page is opened. It exports the class of the page. */
+/** The module of a page has its name, and is not loaded before the first paint. It exports the class of the page. */
 const PAGES = [
   {group: 'Cluster', name: 'overview', title: 'Overview', icon: 'heart-pulse'},
   {group: 'Cluster', name: 'members', title: 'Members', icon: 'server'},
@@ -24,6 +24,7 @@ const PAGES = [
 
 const HEALTH_MILLIS = 2000;
 const SESSION_MILLIS = 15_000;
+const PREFETCH_MILLIS = 3000;
 const THEME = 'kvorum-theme';
 
 class Console extends Part {
@@ -32,6 +33,8 @@ class Console extends Part {
 
   /** The element of the page that is open. */
   #shown;
+  /** The names of the pages whose module has failed to load. */
+  #broken = new Set();
 
   start() {
     this.textContent = '';
@@ -49,6 +52,8 @@ class Console extends Part {
     window.addEventListener('beforeunload', event => state.drafts.size && event.preventDefault());
     changes.addEventListener('session', () => this.follow());
     this.repeat(() => this.identify(), SESSION_MILLIS);
+    // A browser does not try again to load a module, and the member may be gone when its page is opened.
+    setTimeout(() => PAGES.forEach(page => this.load(page)), PREFETCH_MILLIS);
   }
 
   async identify() {
@@ -162,8 +167,11 @@ class Console extends Part {
     }
     const tag = `kvorum-${page.name}`;
     if (!customElements.get(tag)) {
-      this.load(page, tag);
-      return this.unloaded === tag ? failed('The page cannot be loaded. Reload it when the member runs.') : loading();
+      if (this.#broken.has(page.name)) {
+        return failed('The page could not be loaded. Reload it when the member runs.');
+      }
+      this.load(page);
+      return loading();
     }
     if (this.#shown?.localName !== tag) {
       this.#shown = document.createElement(tag);
@@ -173,17 +181,17 @@ class Console extends Part {
     return this.#shown;
   }
 
-  async load(page, tag) {
-    if (this.unloaded !== tag) {
-      try {
-        const module = await import(page.module ?? `./${page.name}.js`);
-        customElements.get(tag) ?? customElements.define(tag, module.default);
-      } catch (failure) {
-        console.error(failure);
-        this.unloaded = tag;
+  async load({name, module = `./${name}.js`}) {
+    try {
+      const page = (await import(module)).default;
+      if (!customElements.get(`kvorum-${name}`)) {
+        customElements.define(`kvorum-${name}`, page);
       }
-      this.requestUpdate();
+    } catch (failure) {
+      console.error(failure);
+      this.#broken.add(name);
     }
+    this.requestUpdate();
   }
 
   links() {
@@ -235,7 +243,9 @@ class Console extends Part {
         ${session ? html`<nav aria-label="Pages">${this.links()}</nav>${this.account()}` : ''}
       </header>
       <main>${this.when(session, () => html`${this.drafts()}${this.content()}`)}</main>
-      <div class="toasts" role="status"></div>`;
+      <div class="toasts" role="status"></div>
+      <!-- loads the icon of errors while the member still answers -->
+      <span class="unseen">${icon('circle-alert')}</span>`;
   }
 }
 

@@ -13,6 +13,12 @@ const UNITS = {
 /** The steps of the time axis, in seconds. */
 const STEPS = [60, 120, 300, 600, 900, 1800, 3600, 7200];
 
+/** Returns the indexes of the values without a neighbour, to which no line leads. */
+function isolated(plot, series) {
+  const has = at => Number.isFinite(plot.data[series][at]);
+  return [...plot.data[series].keys()].filter(at => has(at) && !has(at - 1) && !has(at + 1));
+}
+
 const styles = document.createElement('link');
 styles.rel = 'stylesheet';
 styles.href = import.meta.resolve('uplot').replace('uPlot.esm.js', 'uPlot.min.css');
@@ -84,14 +90,18 @@ class Chart extends Part {
           splits: (_, index, min, max) => ticks(max, base),
           values: (_, values) => values.map(value => (value ? format(value) : '0'))},
       ],
-      series: [{}, ...this.lines.series.map(line => ({stroke: color(line.color), width: 1.75, points: {size: 4}}))],
+      series: [{}, ...this.lines.series.map(line => color(line.color)).map(stroke => ({
+        stroke,
+        width: 1.75,
+        points: {show: false, filter: isolated, size: 5, fill: stroke},
+      }))],
     };
   }
 
   render() {
     const {times, series} = this.lines;
     const at = this.pointed ?? times.length - 1;
-    const shown = value => (value === null || value === undefined ? '–' : UNITS[this.unit].format(value));
+    const shown = value => (value === null || value === undefined ? 'none' : UNITS[this.unit].format(value));
     return html`<section class="panel">
       <div class="head"><h2>${this.name}</h2><span class="quiet small">${times[at] ? clock(times[at]) : ''}</span></div>
       <div class="plot" role="img" aria-label="${this.name} over time"></div>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address, go, refine} from './address.js';
-import {decode, nameOf, read, show} from './api.js';
+import {decode, encode, member, nameOf, read, show} from './api.js';
 import './pair.js';
-import {may} from './state.js';
+import {may, publish, state} from './state.js';
 import {exportKeys, importKeys, pairsOf} from './transfer.js';
 import './tree.js';
 import {Part, ask, count, empty, heading, icon, save, searchField, tell} from './ui.js';
@@ -32,11 +32,16 @@ export default class Keys extends Part {
 
   create() {
     const content = html`<label>Key <input name="key" class="mono" required autofocus value=${this.root}></label>`;
-    ask({title: 'New key', content, action: 'Continue'}, ({key}) => {
-      if (!may.write(read(key))) {
-        throw new Error('Your user may not write this key.');
+    ask({title: 'New key', content, action: 'Continue'}, async given => {
+      const key = read(given.key);
+      if (!may.read(key) || !may.write(key)) {
+        throw new Error('Your user may not read and write this key.');
       }
-      this.open(show(read(key)));
+      const {kvs} = await member('kv/range', {key: encode(key), keys_only: true});
+      if (!kvs && !state.drafts.has(show(key))) {
+        publish('drafts', state.drafts.set(show(key), {text: '', language: 'text'}));
+      }
+      this.open(show(key));
     });
   }
 
@@ -58,8 +63,9 @@ export default class Keys extends Part {
         throw new Error(`Your user may not write ${nameOf(forbidden.key)}. Nothing was written.`);
       }
       const keys = count(pairs.length, 'key');
-      const content = html`<p>Writes the ${keys} of ${file.name}. Keys that exist get the values of the file.</p>`;
-      if (await ask({title: 'Import keys', content, action: 'Import', danger: true}, () => importKeys(pairs))) {
+      const content = html`<p>Writes the ${keys} of ${file.name}. Keys that exist get the values of the file.
+        No key has a lease afterwards.</p>`;
+      if (await ask({title: 'Import keys', content, action: 'Import'}, () => importKeys(pairs))) {
         tell(`Imported ${keys}`);
       }
       this.refresh();
@@ -100,7 +106,7 @@ export default class Keys extends Part {
           ${key
             ? html`<a class="back" href=${list}>${icon('arrow-left')}All keys</a>
                 <kvorum-pair .name=${show(read(key))} .revision=${revision} @changed=${this.refresh}></kvorum-pair>`
-            : empty('key-round', 'Choose a key', 'The arrow keys move in the tree, and / leads to the search.')}
+            : empty('key-round', 'No key is open', 'The arrow keys move in the tree, and / leads to the search.')}
         </div>
       </div>`;
   }

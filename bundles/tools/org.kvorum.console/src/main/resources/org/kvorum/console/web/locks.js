@@ -30,7 +30,7 @@ export default class Locks extends Part {
     const name = nameOf(lock.name);
     const release = () => this.release(name, holder.lease);
     return html`<tr>
-      <td class="wide"><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
+      <td><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
       <td class="unbroken">${leaseLink(holder.lease)}<div class="quiet small">${nameOf(holder.value)}</div></td>
       <td class="number">${revisionLink(holder.revision)}</td>
       <td class="number">${lock.remaining >= 0 ? `${number(lock.remaining)} of ${number(lock.ttl)} s` : '–'}</td>

@@ -7,7 +7,7 @@ import {may, memberName, state} from './state.js';
 import {Part, ask, count, empty, facts, heading, icon, notice, number, panel, revisionLink, size, tell} from './ui.js';
 
 const ALARMS = {1: 'NOSPACE', 2: 'CORRUPT'};
-/** How many revisions a compaction leaves, unless another number is typed. */
+/** How many revisions a compaction leaves at most, unless another number is typed. */
 const HISTORY = 10000;
 
 /** The members, or the one with the `id` in the address, and the actions on them. */
@@ -66,7 +66,7 @@ export default class Members extends Part {
     const content = html`<p>Deletes the older values of all keys before a revision, on all members. Watches, and an undo
         without a backup, then no longer reach them.</p>
       <label>Revision <input name="revision" type="number" required min=${least} max=${revision}
-        value=${Math.max(least, revision - HISTORY)}></label>`;
+        value=${Math.max(Math.ceil((least + revision) / 2), revision - HISTORY)}></label>`;
     ask({title: 'Compact the history', content, action: 'Compact', danger: true}, async given => {
       await member('kv/compaction', given);
       tell(`The history begins at revision ${number(given.revision)}`);
@@ -131,7 +131,7 @@ export default class Members extends Part {
       'Cluster',
       facts([
         ['Id', html`<code>${cluster}</code>`],
-        ['Version', clusterVersion || '–'],
+        ['Common version', clusterVersion.split('.', 2).join('.') || '–'],
         ['Term', number(term)],
         ['Revision', revisionLink(revision)],
         ['History', compacted > 0 ? `Since revision ${number(compacted)}` : 'Complete'],

@@ -23,6 +23,8 @@ const EVENTS = {
   backup: 'archive',
 };
 
+const withCode = text => text.split(/(--[a-z][a-z-]+)/).map((part, at) => (at % 2 ? html`<code>${part}</code>` : part));
+
 /** Is the cluster well? The answer of doctor, and what has happened lately. */
 export default class Overview extends Part {
   static properties = {samples: {state: true}, allEvents: {state: true}};
@@ -101,8 +103,17 @@ export default class Overview extends Part {
   }
 
   finding({severity, where, problem, advice}) {
-    const text = html`${where ? html`<strong>${where}:</strong> ` : ''}${problem}<p class="quiet">${advice}</p>`;
-    return notice(SEVERITIES[severity], text);
+    const member = where ? html`<strong>${where}:</strong> ` : '';
+    return notice(SEVERITIES[severity], html`${member}${withCode(problem)}<p class="quiet">${withCode(advice)}</p>`);
+  }
+
+  /** Notes name nothing that is wrong now, so they are folded. */
+  findings(all) {
+    const {true: notes, false: urgent = []} = Object.groupBy(all, ({severity}) => severity === 'note');
+    const folded = notes && html`<details class="hints">
+      <summary>${count(notes.length, 'hint')} from doctor</summary>${notes.map(note => this.finding(note))}
+    </details>`;
+    return [urgent.map(finding => this.finding(finding)), folded];
   }
 
   members({members, keys, leases}) {
@@ -123,14 +134,17 @@ export default class Overview extends Part {
 
   timeline({events, now}) {
     if (!events.length) {
-      return empty('clock', 'Nothing has happened', 'Leaders, repairs, compactions and alarms appear here.');
+      return empty('clock', 'No events yet', 'Leaders, repairs, compactions and alarms since the last start.');
     }
     const entry = event => html`<li class=${event.bad ? 'bad' : ''}>
       <span class="mark">${icon(EVENTS[event.kind] ?? 'info')}</span>
       <div>${event.text}<time title=${time(event.time)}>${ago(event.time, now)} · ${clock(event.time)}</time></div>
     </li>`;
-    const cut = !this.allEvents && events.length > EVENTS_AT_FIRST;
-    return html`<ol class="timeline">${(cut ? events.slice(0, EVENTS_AT_FIRST) : events).map(entry)}</ol>
+    // At first, routine that repeats does not hide the rest.
+    const distinct = events.filter((event, at) => events.findIndex(({text}) => text === event.text) === at);
+    const shown = this.allEvents ? events : distinct.slice(0, EVENTS_AT_FIRST);
+    const cut = shown.length < events.length;
+    return html`<ol class="timeline">${shown.map(entry)}</ol>
       ${cut ? html`<div class="foot"><button @click=${() => (this.allEvents = true)}>Show all</button></div>` : ''}`;
   }
 
@@ -146,7 +160,7 @@ export default class Overview extends Part {
         ${health ? [this.toleranceTile(health), this.backupTile(health), this.spaceTile(health)] : ''}
         ${this.leaderTile(cluster)}
       </dl>
-      ${health?.findings.map(finding => this.finding(finding))}
+      ${this.findings(health?.findings ?? [])}
       <div class="overview">
         <div class="stack">
           ${this.members(cluster)}

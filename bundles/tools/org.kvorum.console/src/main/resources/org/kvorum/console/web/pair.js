@@ -190,6 +190,7 @@ class Pair extends Part {
         ${button(editable, 'pencil', 'Edit', () => this.edit(editable))}
         ${button(!hidden, 'download', 'Save as file', () => save('value', [decode(pair.value)]))}
         ${button(writable, 'trash-2', 'Delete', this.deleteKey, 'danger')}
+        ${writable && !hidden && !editable ? html`<span class="quiet small">Only text can be edited.</span>` : ''}
       </div>`;
   }
 
@@ -209,7 +210,7 @@ class Pair extends Part {
       ['Revision', revisionLink(pair.mod_revision)],
       time && ['Written', time],
       ['Version', number(pair.version)],
-      ['Created at', revisionLink(pair.create_revision)],
+      ['First revision', revisionLink(pair.create_revision)],
       pair.lease && ['Lease', html`${leaseLink(hexadecimal(pair.lease))}${left}`],
     ], 'across');
   }
@@ -229,7 +230,7 @@ class Pair extends Part {
         <h2 class="mono">${this.crumbs()}</h2>
         ${may.readPrefix(this.key) ? watch : ''}
       </div>
-      ${this.revision ? notice('info', `This is the key as it was at revision ${this.revision}.`, current) : ''}
+      ${this.revision ? notice('info', `The address asks for the key at revision ${this.revision}.`, current) : ''}
       ${this.when(this.found, found => {
         const {draft, conflict} = this;
         const rest = () => (draft ? this.editor(draft) : found.pair ? this.content(found) : this.missing());

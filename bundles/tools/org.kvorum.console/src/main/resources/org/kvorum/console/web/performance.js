@@ -60,7 +60,8 @@ export default class Performance extends Part {
 
   busiest(title, column, rows) {
     const row = ([name, rate]) =>
-      html`<tr><td class="mono">${name || '(no name)'}</td><td class="number">${measured(rate)}/s</td></tr>`;
+      html`<tr><td class="mono">${name || `without a ${column === 'Prefix' ? 'prefix' : 'name'}`}</td>
+        <td class="number">${measured(rate)}/s</td></tr>`;
     const none = () => empty('activity', 'No requests', 'This list covers the last ten seconds.');
     return panel(title, rows.length ? table(title, [column, '#Requests'], rows.map(row)) : none());
   }

@@ -17,23 +17,31 @@ export default class Platform extends Part {
   static follows = ['cluster'];
 
   willUpdate(changed) {
-    const {member} = this.query;
-    if (!this.hasUpdated || (changed.has('query') && changed.get('query').member !== member)) {
-      this.answer = undefined;
-      this.repeat(async signal => (this.answer = await data('platform', {member}, signal)), RENEWAL, this.anew());
+    if (!this.hasUpdated || (changed.has('query') && changed.get('query').member !== this.query.member)) {
+      this.follow();
     }
+  }
+
+  follow() {
+    const {member} = this.query;
+    this.answer = undefined;
+    this.repeat(async signal => (this.answer = await data('platform', {member}, signal)), RENEWAL, this.anew());
   }
 
   async switchEngine(others) {
     const member = this.query.member ?? state.session.member.id;
     const content = html`<p>${memberName(member)} copies its data to the new engine while it serves clients. It needs
         room for both copies. If the switch fails, it keeps its engine.</p>
-      <label>Engine <select name="name">${others.map(name => html`<option>${name}</option>`)}</select></label>`;
+      <p>Only with <code>bbolt</code> can etcd start on the data. <code>memory</code> keeps all data in the heap.</p>
+      <label>Engine <select name="name" required>
+        <option value="">Choose…</option>${others.map(name => html`<option>${name}</option>`)}
+      </select></label>`;
     // The dialog does not wait for the switch, so that the page can show its progress.
     await ask({title: 'Switch the storage engine', content, action: 'Switch'}, ({name}) => {
       this.run(async () => {
         await action('engine', {member, name});
-        tell(`${memberName(member)} uses ${name}`);
+        this.follow();
+        tell(`The engine of ${memberName(member)} is now ${name}`);
       });
     });
   }
@@ -87,8 +95,8 @@ export default class Platform extends Part {
   }
 
   render() {
-    const {java, framework} = this.answer ?? {};
-    const text = `The parts of which a member is made${java ? `, on ${framework} and Java ${java}` : ''}.`;
+    const java = this.answer?.java;
+    const text = `The parts of which a member is made.${java ? ` It runs on Java ${java}.` : ''}`;
     return html`${heading('Platform', text, memberChoices('platform', this.query))}
       ${this.when(this.answer, ({answers, storage, plugins, bundles}) =>
         answers

@@ -32,10 +32,24 @@ class Tree extends Part {
       this.reading = this.anew();
       this.levels = new Map();
       this.cursor = 0;
-      this.ready = this.run(() => this.open(this.top));
+      this.ready = this.run(async () => {
+        await this.open(this.top);
+        const [only, second] = this.levels.get(this.top).entries;
+        if (only?.prefix && !second) {
+          await this.open(only.prefix);
+        }
+      });
     }
     if (this.selected && (changed.has('selected') || changed.has('search') || changed.has('root'))) {
-      this.ready.then(opened => opened && this.run(() => this.reveal(this.selected)));
+      this.ready.then(opened => opened && this.run(() => this.find(this.selected)));
+    }
+  }
+
+  /** A key that is not in the levels may be newer than they are. */
+  async find(name) {
+    if (!(await this.reveal(name)) && !this.search) {
+      await this.refresh();
+      await this.reveal(name);
     }
   }
 
@@ -55,7 +69,7 @@ class Tree extends Part {
     } while (search && after && level.entries.length < enough);
   }
 
-  /** Opens the levels above a key, and moves to it. */
+  /** Opens the levels above a key, and moves to it. Returns whether it was found. */
   async reveal(name) {
     const key = read(name);
     const leads = entry => (entry.prefix ? startsWith(key, decode(entry.prefix)) : nameOf(entry.key) === name);
@@ -75,6 +89,7 @@ class Tree extends Part {
     if (index >= 0) {
       this.moveTo(index);
     }
+    return index >= 0;
   }
 
   /** Reads all open levels again, with as many entries as before. */

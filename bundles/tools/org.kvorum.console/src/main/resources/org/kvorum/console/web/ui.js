@@ -164,7 +164,9 @@ export function table(label, columns, rows) {
     html`<th scope="col" class=${name[0] === '#' ? 'number' : nothing}>
       <span class=${name[0] === '_' ? 'unseen' : nothing}>${name.replace(/^[#_]/, '')}</span>
     </th>`;
-  return html`<div class="scroll" role="group" aria-label=${label} tabindex="0">
+  // A phone shows each row as a block, with the name of the column above each cell.
+  const names = columns.map((name, at) => `--name-${at + 1}: "${name.replace(/^#|^_.*/, '')}"`).join(';');
+  return html`<div class="scroll" role="group" aria-label=${label} tabindex="0" .style=${names}>
     <table><thead><tr>${columns.map(head)}</tr></thead><tbody>${rows}</tbody></table>
   </div>`;
 }
@@ -230,6 +232,7 @@ export function fieldsOf(event) {
  */
 export function ask({title, content, action, danger = false}, task = () => {}) {
   const dialog = document.createElement('dialog');
+  let working = false;
   const submit = async event => {
     const fields = fieldsOf(event);
     draw('', true);
@@ -241,7 +244,7 @@ export function ask({title, content, action, danger = false}, task = () => {}) {
     }
   };
   const draw = (problem, busy) => {
-    dialog.oncancel = event => busy && event.preventDefault();
+    working = busy;
     render(
       html`<form @submit=${submit}>
         <h2>${title}</h2>
@@ -256,6 +259,8 @@ export function ask({title, content, action, danger = false}, task = () => {}) {
     );
   };
   draw('', false);
+  dialog.addEventListener('cancel', event => working && event.preventDefault());
+  window.addEventListener('hashchange', () => working || dialog.close(), {once: true});
   dialog.setAttribute('aria-label', title);
   document.body.append(dialog);
   dialog.showModal();

@@ -1,19 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
+import {address} from './address.js';
 import {action, encodeForUrl, nameOf, read} from './api.js';
+import {state} from './state.js';
 import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table, time} from './ui.js';
 
 const ACTIONS = {
-  restore: ['good', 'Comes back'],
-  revert: ['info', 'Gets its old value'],
-  delete: ['bad', 'Is deleted'],
-  skip: ['', 'Stays'],
+  restore: ['good', 'Will come back'],
+  revert: ['info', 'Will get its old value'],
+  delete: ['bad', 'Will be deleted'],
+  skip: ['', 'Will stay'],
 };
 
 const changed = ({restored, reverted, deleted}) => restored + reverted + deleted;
 
+const planned = ({restored, reverted, deleted, skipped}) =>
+  `${number(restored)} to restore, ${number(reverted)} to revert, ${number(deleted)} to delete` +
+  (skipped ? `, ${number(skipped)} to skip` : '');
+
 const summary = ({restored, reverted, deleted, skipped}) =>
   `${number(restored)} restored, ${number(reverted)} reverted, ${number(deleted)} deleted, ${number(skipped)} skipped`;
+
+const MILLIS = {s: 1000, m: 60_000, h: 3_600_000};
+
+/** Reads a revision, an age such as 10m, or a time. */
+function momentOf(text) {
+  const age = /^(\d+) ?([smh])$/.exec(text);
+  if (age) {
+    return {time: (state.health?.now ?? Date.now()) - age[1] * MILLIS[age[2]]};
+  }
+  if (/^[\d,]+$/.test(text)) {
+    return {revision: text.replaceAll(',', '')};
+  }
+  const millis = /^\d{4}-\d\d-\d\d[ T]\d/.test(text) && Date.parse(text.replace(' ', 'T'));
+  if (!millis) {
+    throw new Error(`Give a revision, an age such as 10m, or a time such as ${time(Date.now())}.`);
+  }
+  return {time: millis};
+}
 
 /** Brings the keys with a prefix back to a moment. It writes only what its preview has shown. */
 class Undo extends Part {
@@ -23,12 +47,7 @@ class Undo extends Part {
     const {prefix, moment} = fieldsOf(event);
     this.forget();
     this.run(async () => {
-      const revision = /^[\d,]+$/.test(moment.trim()) ? moment.trim().replaceAll(',', '') : undefined;
-      const millis = /^\d{4}-\d\d-\d\d[ T]\d/.test(moment.trim()) ? Date.parse(moment.trim().replace(' ', 'T')) : NaN;
-      if (!revision && Number.isNaN(millis)) {
-        throw new Error(`Give a revision, or a time such as ${time(Date.now())}.`);
-      }
-      const request = {prefix: encodeForUrl(read(prefix)), revision, time: revision ? undefined : millis};
+      const request = {prefix: encodeForUrl(read(prefix)), ...momentOf(moment.trim())};
       this.preview = {...(await action('undo', request)), request, prefix};
     });
   }
@@ -53,18 +72,20 @@ class Undo extends Part {
     if (refused) {
       return html`<div class="body">${notice('warn', refused)}</div>`;
     }
+    const old = ({key}) => html`<a href=${address('keys', {key: nameOf(key), revision})}>Old value</a>`;
     const row = change => html`<tr>
       <td>${badge(...ACTIONS[change.action])}</td>
       <td class="wide">${keyLink(nameOf(change.key))}<div class="quiet small">${change.reason}</div></td>
+      <td class="unbroken">${source === 'history' && change.action !== 'delete' ? old(change) : ''}</td>
     </tr>`;
     const cut = changes.length < changed(preview) + preview.skipped ? ` These are the first ${changes.length}.` : '';
     return html`${notes.length ? html`<div class="body">${notes.map(note => notice('info', note))}</div>` : ''}
       ${changes.length
-        ? html`<div class="limited">${table('Preview', ['Change', 'Key'], changes.map(row))}</div>`
+        ? html`<div class="limited">${table('Preview', ['Change', 'Key', '_Old value'], changes.map(row))}</div>`
         : empty('check', 'Nothing to undo', `These keys are as they were at revision ${number(revision)}.`)}
       ${changed(preview)
         ? html`<div class="foot spread">
-            <span id="plan">Back to revision ${number(revision)}, from the ${source}: ${summary(preview)}.${cut}</span>
+            <span id="plan">Back to revision ${number(revision)}, from the ${source}: ${planned(preview)}.${cut}</span>
             <button class="main danger" @click=${this.carryOut}>Undo ${count(changed(preview), 'key')}</button>
           </div>`
         : ''}`;
@@ -78,8 +99,8 @@ class Undo extends Part {
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
           <label class="grow">Keys that begin with
             <input name="prefix" class="mono" required value=${this.query.prefix ?? ''} placeholder="/app/"></label>
-          <label>Back to a time or a revision
-            <input name="moment" required value=${this.query.revision ?? ''} placeholder=${time(Date.now())}></label>
+          <label>Back to a revision, a time, or an age
+            <input name="moment" required value=${this.query.revision ?? ''} placeholder="10m"></label>
           <button ?disabled=${this.busy}>${this.busy ? 'Comparing…' : 'Preview'}</button>
         </form>
         ${this.notice()}${done}

@@ -9,7 +9,8 @@ const RIGHTS = {READWRITE: 'Read and write', READ: 'Read', WRITE: 'Write'};
 
 const NAME = html`<label>Name <input name="name" required autofocus></label>`;
 const PASSWORD = html`<label>Password
-  <input name="password" type="password" required autocomplete="new-password"></label>`;
+  <input name="password" type="password" required autocomplete="new-password"></label>
+  <label>The same again <input name="again" type="password" required autocomplete="new-password"></label>`;
 
 function range({key, range_end: end}) {
   if (!end) {
@@ -42,8 +43,14 @@ export default class Users extends Part {
 
   /** Asks, and calls a method of etcd with a request that is made from the answers. */
   async change(question, method, request = given => given) {
-    if (await ask(question, given => member(`auth/${method}`, request(given)))) {
-      tell(`${question.title}: done`);
+    const send = ({again, ...given}) => {
+      if (again !== given.password) {
+        throw new Error('The two passwords differ.');
+      }
+      return member(`auth/${method}`, request(given));
+    };
+    if (await ask(question, send)) {
+      tell('Saved');
       // A change can end the own login, or make one necessary.
       const {authentication} = state.session;
       await document.querySelector('kvorum-console').identify();

@@ -121,8 +121,10 @@ class ConsoleLoginTest {
 
             browser.click("[aria-label='Log out']", "");
             browser.find(".account", "operator");
-            console.go("keys?key=greeting");
-            browser.click("button", "Create it");
+            console.go("keys");
+            browser.click("button", "New key");
+            browser.type("dialog [name=key]", "greeting");
+            console.confirm();
             browser.click("#save", "");
             browser.find(".toasts", "Saved");
             console.go("");
@@ -136,6 +138,7 @@ class ConsoleLoginTest {
         browser.click("button", "Add user");
         browser.type("dialog [name=name]", name);
         browser.type("dialog [name=password]", "secret");
+        browser.type("dialog [name=again]", "secret");
         console.confirm();
         browser.click("[data-user=" + name + "] button", "Give role");
         console.confirm();

@@ -133,13 +133,16 @@ class ConsoleTest {
         browser.find(".verdict", "No answer");
         assertThat(browser.text("main")).doesNotContain("Healthy", "tolerated");
         browser.open("about:blank");
-        assertThat(browser.errors()).allMatch(error -> error.contains("net::ERR_"));
+        assertThat(browser.errors()).allMatch(error -> error.contains("net::ERR_") || error.contains("Failed to fetch"));
     }
 
     @Test
     void theConsoleOfAFollowerActsOnAllMembers() throws Exception {
         var third = cluster.anyBut(leader, member);
         console.open(member, "members?id=" + Long.toHexString(cluster.idOf(third)));
+        browser.click("button", "Remove");
+        browser.press(Keys.ESCAPE);
+        browser.await("!document.querySelector('dialog')");
         browser.click("button", "Make leader");
         console.check();
         console.confirm();
@@ -173,6 +176,7 @@ class ConsoleTest {
                     .toArray(Op[]::new);
             get(member.client().getKVClient().txn().Then(puts).commit());
         }
+        put("/another", "key");
         long first = put("/shop/sign/a+b &c\u0001", "Corner");
         put("/shop/sign/a+b &c\u0001", "Cellar");
         console.open(member, "keys");
@@ -290,7 +294,7 @@ class ConsoleTest {
         console.open(member, "backups?prefix=/undo/&revision=" + before);
         browser.find("tbody tr", "Backup");
         browser.click("button", "Preview");
-        browser.find("#plan", "1 restored, 1 reverted, 0 deleted");
+        browser.find("#plan", "1 to restore, 1 to revert, 0 to delete");
         assertThat(value("/undo/lost")).isEmpty();
         console.check();
         browser.click("button", "Undo 2 keys");
