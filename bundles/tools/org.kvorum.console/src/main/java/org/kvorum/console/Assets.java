@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import org.kvorum.console.request.Access;
 import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +22,7 @@ import java.util.zip.GZIPOutputStream;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.console.request.Access;
 
 /**
  * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import org.kvorum.console.request.ConsoleServices;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Dictionary;
@@ -25,6 +24,7 @@ import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.client.net.Page;
+import org.kvorum.console.request.ConsoleServices;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.keys.WriteTimes;
-import org.kvorum.console.request.Refusal;
-import org.kvorum.console.request.Names;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -23,6 +20,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.Setting;
 import org.kvorum.config.FlagSyntax;
+import org.kvorum.console.keys.WriteTimes;
+import org.kvorum.console.request.Names;
+import org.kvorum.console.request.Refusal;
 
 /** Shows the moments that an undo or a restore can reach, in the member's history and in its backup. Thread-safe. */
 public final class BackupView {

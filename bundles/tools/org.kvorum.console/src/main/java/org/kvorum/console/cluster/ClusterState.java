@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.request.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.console.request.Names;
 
 /**
  * The part of the cluster's state whose changes are events.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.request.Names;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -17,6 +16,7 @@ import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.console.request.Names;
 
 /** The state of all members, for pages that wait for changes. Does nothing while no page waits. */
 public final class ClusterView implements AutoCloseable {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.request.Refusal;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
@@ -21,6 +20,7 @@ import org.kvorum.cli.reply.DiagnosisReply;
 import org.kvorum.client.diagnosis.Diagnosis;
 import org.kvorum.client.diagnosis.Facts;
 import org.kvorum.client.diagnosis.Observation;
+import org.kvorum.console.request.Refusal;
 
 /**
  * The result of one examination.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.request.ConsoleServices;
-import org.kvorum.console.request.Base64Text;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +19,8 @@ import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.ConsoleServices;
 
 /**
  * Tells the examination of the cluster about this member, wherever that runs. It only reads, and only these fixed

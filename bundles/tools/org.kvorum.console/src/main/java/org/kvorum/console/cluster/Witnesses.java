@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import org.kvorum.console.request.Base64Text;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Doctor;
 import org.kvorum.client.diagnosis.Facts;
 import org.kvorum.client.net.Page;
+import org.kvorum.console.request.Base64Text;
 
 /**
  * The way of one examination to the {@link Witness} of each member. It leads over the port for peers, because the ports

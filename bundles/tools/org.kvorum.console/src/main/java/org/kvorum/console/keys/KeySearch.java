@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Refusal;
-import org.kvorum.console.request.Query;
-import org.kvorum.console.request.Base64Text;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
@@ -14,6 +11,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Member;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.Query;
+import org.kvorum.console.request.Refusal;
 
 /**
  * One page of a search for keys by a part of their name. It compares the names in the index, and ends after some

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Query;
-import org.kvorum.console.request.Base64Text;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.Optional;
@@ -14,6 +12,8 @@ import org.kvorum.api.member.Member;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.Query;
 
 /**
  * Shows the keys that a caller may read as a tree, with a slash between the levels. Jumps from one entry of a level to

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Query;
-import org.kvorum.console.request.Base64Text;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.Comparator;
@@ -14,6 +12,8 @@ import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.Member;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.Query;
 
 /**
  * Shows leases with the keys that a caller may read. The list of a caller that may not read all keys has only the

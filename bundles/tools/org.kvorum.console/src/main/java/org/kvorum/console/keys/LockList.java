@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Query;
-import org.kvorum.console.request.Base64Text;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.ArrayList;
@@ -20,6 +18,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.Query;
 
 /**
  * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;

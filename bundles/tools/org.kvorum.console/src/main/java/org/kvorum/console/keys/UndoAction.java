@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Refusal;
-import org.kvorum.console.request.Query;
-import org.kvorum.console.request.ConsoleServices;
-import org.kvorum.console.request.Base64Text;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.time.Instant;
@@ -34,6 +30,10 @@ import org.kvorum.cli.Undo;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.Touch;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.ConsoleServices;
+import org.kvorum.console.request.Query;
+import org.kvorum.console.request.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

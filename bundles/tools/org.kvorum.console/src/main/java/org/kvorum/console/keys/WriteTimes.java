@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import org.kvorum.console.request.Query;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +8,7 @@ import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.console.request.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -53,7 +53,8 @@ public final class History {
         }
     }
 
-    public History(Supplier<MetricsSnapshot> metrics, Supplier<List<Usage>> usage, EventLoop loop, InstantSource clock) {
+    public History(
+            Supplier<MetricsSnapshot> metrics, Supplier<List<Usage>> usage, EventLoop loop, InstantSource clock) {
         this.metrics = metrics;
         this.usage = usage;
         this.loop = loop;

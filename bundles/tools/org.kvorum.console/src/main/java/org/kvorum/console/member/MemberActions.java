@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import org.kvorum.console.request.Refusal;
-import org.kvorum.console.request.Query;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +8,8 @@ import java.util.concurrent.CompletionStage;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.console.request.Query;
+import org.kvorum.console.request.Refusal;
 
 /** The actions on this member. Each answers when it has ended. */
 public record MemberActions(MemberMaintenance maintenance) {

@@ -30,7 +30,8 @@ public record Sessions(Member member, ConsoleServices services) {
         if (!auth.isEnabled()) {
             return CompletableFuture.completedFuture(Caller.unknown().in(call));
         }
-        if (token.isEmpty() && certificate.isPresent()) {
+        // A certificate that names no user is no login.
+        if (token.isEmpty() && certificate.flatMap(auth::rolesOf).isPresent()) {
             return CompletableFuture.completedFuture(
                     Caller.user(certificate.get(), auth.revision(), "").in(call));
         }
@@ -45,7 +46,6 @@ public record Sessions(Member member, ConsoleServices services) {
     public JsonElement describe(Caller caller) {
         var auth = member.users().auth();
         var roles = auth.rolesOf(caller.username());
-        // A certificate may name somebody who is no user.
         boolean known = auth.checkUser(caller) == null && auth.checkLogin(caller) == null && roles.isPresent();
         boolean valid = known || !auth.isEnabled();
         boolean root = valid && auth.checkRoot(caller) == null;

@@ -53,11 +53,13 @@ async function connected(step, signal) {
   try {
     return await step;
   } catch (failure) {
-    throw signal?.aborted ? failure : new Failure('The member does not answer.', 0);
+    const given = signal?.aborted && signal.reason.name !== 'TimeoutError';
+    throw given ? failure : new Failure('The member does not answer.', 0);
   }
 }
 
-function refusal(reason, status) {
+/** Returns the failure for a reason that the member has given. Asks for a login if that would help. */
+export function refusal(reason, status) {
   if (/user name is empty|invalid auth token|revision of auth store is old/.test(reason) || status === UNAUTHORIZED) {
     window.dispatchEvent(new Event('login-needed'));
     return new Failure('Your login has ended. Log in again.', UNAUTHORIZED);
@@ -79,8 +81,9 @@ async function call(path, options) {
 
 const query = parameters => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined));
 
-/** Reads data of the console. */
-export async function data(name, parameters = {}, signal = undefined) {
+/** Reads data of the console. A member that hangs keeps its connections, so this gives up after some milliseconds. */
+export async function data(name, parameters = {}, given = undefined, patience = 60_000) {
+  const signal = AbortSignal.any([AbortSignal.timeout(patience), given].filter(Boolean));
   return connected((await call(`data/${name}?${query(parameters)}`, {signal})).json(), signal);
 }
 

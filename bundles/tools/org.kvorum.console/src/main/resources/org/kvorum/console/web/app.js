@@ -23,13 +23,16 @@ const PAGES = [
 ];
 
 const HEALTH_MILLIS = 2000;
-const SESSION_MILLIS = 15_000;
+const SESSION_MILLIS = 3000;
+/** A member that takes longer to name the user counts as gone. */
+const PATIENCE_MILLIS = 8000;
 const PREFETCH_MILLIS = 3000;
+const REVISION = /^[1-9]\d{0,14}$/;
 const THEME = 'kvorum-theme';
 
 class Console extends Part {
   static properties = {route: {state: true}, menu: {state: true}, switching: {state: true}};
-  static follows = ['session', 'health', 'drafts', 'theme'];
+  static follows = ['session', 'cluster', 'health', 'lost', 'drafts', 'theme'];
 
   /** The element of the page that is open. */
   #shown;
@@ -51,13 +54,28 @@ class Console extends Part {
     window.addEventListener('keydown', event => this.shortcut(event));
     window.addEventListener('beforeunload', event => state.drafts.size && event.preventDefault());
     changes.addEventListener('session', () => this.follow());
-    this.repeat(() => this.identify(), SESSION_MILLIS);
+    this.repeat(() => this.probe(), SESSION_MILLIS);
     // A browser does not try again to load a module, and the member may be gone when its page is opened.
     setTimeout(() => PAGES.forEach(page => this.load(page)), PREFETCH_MILLIS);
   }
 
+  async probe() {
+    try {
+      await this.identify();
+    } catch (failure) {
+      publish('cluster', undefined);
+      publish('health', undefined);
+      throw failure;
+    }
+  }
+
   async identify() {
-    let session = await data('session');
+    const {token} = login;
+    let session = await data('session', {}, undefined, PATIENCE_MILLIS);
+    if (token !== login.token) {
+      // The answer is for the user before a login.
+      return;
+    }
     if (!session.valid && login.token) {
       // Without the old token, a certificate may name a user.
       login.token = '';
@@ -165,6 +183,10 @@ class Console extends Part {
           ? empty('lock', 'Only for administrators', 'This page needs the role root.')
           : empty('circle-help', 'There is no such page', 'Choose one from the menu.')}`;
     }
+    const wrong = [this.route.query.revision, this.route.query.from].find(text => text && !REVISION.test(text));
+    if (wrong) {
+      return html`<h1>${page.title}</h1>${failed(`The address has the revision ${wrong}. A revision is 1, 2, 3, …`)}`;
+    }
     const tag = `kvorum-${page.name}`;
     if (!customElements.get(tag)) {
       if (this.#broken.has(page.name)) {
@@ -213,6 +235,17 @@ class Console extends Part {
     </div>`;
   }
 
+  /** Says when this member cannot show the present state. */
+  limits() {
+    const {leader, members, self} = state.cluster ?? {};
+    if (members && !leader) {
+      return notice('bad', 'This member has no leader, so the keys, leases and locks that it shows may be old.');
+    }
+    return members?.find(one => one.id === self)?.learner
+      ? notice('warn', 'This member is a learner. For values, users and actions, open the console of a voter.')
+      : '';
+  }
+
   /** Leads back to the edits that are not on this page. */
   drafts() {
     const open = this.route.page === 'keys' && !this.route.query.revision && this.route.query.key;
@@ -234,7 +267,7 @@ class Console extends Part {
     if (session && (!session.valid || this.switching)) {
       return this.loginForm();
     }
-    const verdict = verdictOf(state.health, this.lost);
+    const verdict = verdictOf(state);
     return html`<header class="side ${this.menu ? 'open' : ''}">
         <a class="brand" href="#/"><img src="icon.svg" alt="">Kvorum</a>
         <a class="verdict ${verdict.tone}" href="#/"><span class="dot"></span>${verdict.word}</a>
@@ -242,7 +275,7 @@ class Console extends Part {
           @click=${() => (this.menu = !this.menu)}>${icon(this.menu ? 'x' : 'menu')}</button>
         ${session ? html`<nav aria-label="Pages">${this.links()}</nav>${this.account()}` : ''}
       </header>
-      <main>${this.when(session, () => html`${this.drafts()}${this.content()}`)}</main>
+      <main>${this.when(session, () => html`${this.limits()}${this.drafts()}${this.content()}`)}</main>
       <div class="toasts" role="status"></div>
       <!-- loads the icon of errors while the member still answers -->
       <span class="unseen">${icon('circle-alert')}</span>`;

@@ -14,6 +14,12 @@ const HISTORY = 10000;
 export default class Members extends Part {
   static follows = ['cluster', 'health'];
 
+  /** A learner refuses actions. */
+  get acts() {
+    const {members, self} = state.cluster ?? {};
+    return may.administer && members?.some(one => one.id === self && !one.learner);
+  }
+
   add() {
     const content = html`<p>The new member gets its place at once. Start it afterwards with
         <code>--initial-cluster-state existing</code>.</p>
@@ -83,7 +89,7 @@ export default class Members extends Part {
     return notice(
       'bad',
       `${memberName(alarm.member)} has raised the alarm ${name}, so writes are refused.`,
-      may.administer ? html`<button @click=${disarm}>Disarm</button>` : '',
+      this.acts ? html`<button @click=${disarm}>Disarm</button>` : '',
     );
   }
 
@@ -121,12 +127,12 @@ export default class Members extends Part {
         ['For peers', urls(one.peerUrls)],
         may.administer && one.answers && ['More', [page('platform', 'Platform'), ' · ', page('settings', 'Settings')]],
       ])}
-      ${may.administer ? this.actions(one) : ''}
+      ${this.acts ? this.actions(one) : ''}
     </section>`;
   }
 
   cluster({cluster, clusterVersion, term, revision, compacted}) {
-    const offered = may.administer && compacted < revision;
+    const offered = this.acts && compacted < revision;
     return panel(
       'Cluster',
       facts([
@@ -144,8 +150,8 @@ export default class Members extends Part {
     const {id} = this.query;
     const add = html`<button class="main" @click=${this.add}>${icon('plus')}Add member</button>`;
     const all = html`<a class="button" href=${address('members')}>All members</a>`;
-    const offered = id ? all : may.administer ? add : '';
-    return html`${heading('Members', 'Each action works from the console of any member.', offered)}
+    const offered = id ? all : this.acts ? add : '';
+    return html`${heading('Members', 'Each action works from the console of any voter.', offered)}
       ${this.when(state.cluster, cluster => {
         const shown = cluster.members.filter(one => !id || one.id === id);
         return html`${cluster.alarms.map(alarm => this.alarm(alarm))}

@@ -9,6 +9,7 @@ import {Part, ago, capital, clock, count, duration, empty, icon, loading, notice
 import {panel, size, table, tile, time} from './ui.js';
 import {verdictOf} from './verdict.js';
 
+const NOSPACE = 1;
 const SECONDS = 600;
 const DAY = 86400;
 const YEAR = 365 * DAY;
@@ -56,24 +57,29 @@ export default class Overview extends Part {
   }
 
   verdict() {
-    const {health} = state;
-    const unknown = state.lost ? 'The state of the cluster is unknown.' : 'Checking the cluster…';
-    const [, first, rest] = /^(.*?)(?:(?<=\.) (.*))?$/s.exec(health?.summary ?? unknown);
-    return html`<section class="hero ${verdictOf(health, state.lost).tone}">
+    const {summary, tone} = verdictOf(state);
+    const [, first, rest] = /^(.*?)(?:(?<=\.) (.*))?$/s.exec(summary);
+    return html`<section class="hero ${tone}">
       ${this.ring()}
       <div aria-live="polite"><h1 id="verdict">${first}</h1><p>${rest}</p></div>
     </section>`;
   }
 
-  toleranceTile({failuresTolerated, verdict}) {
-    const text = failuresTolerated
-      ? `${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes go on`
-      : verdict === 'majority-lost' ? 'The majority is lost' : 'The next failure stops writes';
-    return tile('shield-check', 'Failures tolerated', failuresTolerated, text, failuresTolerated ? '' : 'warn');
+  toleranceTile({failuresTolerated}) {
+    const shown = (text, tone) => tile('shield-check', 'Failures tolerated', failuresTolerated, text, tone);
+    if (!verdictOf(state).writes) {
+      return shown('Writes do not work now', 'bad');
+    }
+    return failuresTolerated
+      ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes go on`)
+      : shown('The next failure stops writes', 'warn');
   }
 
   backupTile({backup, now}) {
     const shown = (value, text, tone) => tile('archive', 'Last proven backup', value, text, tone);
+    if (!backup?.lastProof && !state.cluster.leader) {
+      return shown('Unknown', 'Only a running cluster knows it');
+    }
     if (!backup) {
       return shown('None', html`No member has <code>--backup-to</code>`, 'warn');
     }
@@ -86,6 +92,10 @@ export default class Overview extends Part {
 
   spaceTile({space}) {
     const shown = (value, text, tone) => tile('hard-drive', 'Space runs out', value, text, tone);
+    const full = state.cluster.alarms.find(({alarm}) => alarm === NOSPACE);
+    if (full) {
+      return shown('Now', `${memberName(full.member)} has raised the alarm NOSPACE`, 'bad');
+    }
     if (!space) {
       return shown('Unknown', 'No member has measured it yet');
     }

@@ -79,8 +79,7 @@ class Pair extends Part {
   }
 
   /** Carries out an operation, but only if the key is still as it was read. Returns the answer. */
-  unlessChanged(based, operation) {
-    const key = encode(this.key);
+  unlessChanged(key, based, operation) {
     return member('kv/txn', {
       compare: [{key, target: 'MOD', result: 'EQUAL', mod_revision: based?.mod_revision ?? 0}],
       success: [operation],
@@ -92,7 +91,7 @@ class Pair extends Part {
     const {name, key, draft} = this;
     const put = {key: encode(key), value: encode(draft.text), ignore_lease: Boolean(based?.lease)};
     this.run(async () => {
-      const answer = await this.unlessChanged(based, {request_put: put});
+      const answer = await this.unlessChanged(put.key, based, {request_put: put});
       if (answer.succeeded) {
         tell('Saved');
         // Text that was typed during the request is not saved yet.
@@ -112,7 +111,7 @@ class Pair extends Part {
     const content = html`<p><code>${this.name}</code></p><p>Its older values remain until the next compaction.</p>`;
     const {pair} = this.found;
     await ask({title: 'Delete this key', content, action: 'Delete', danger: true}, async () => {
-      const {succeeded} = await this.unlessChanged(pair, {request_delete_range: {key: pair.key}});
+      const {succeeded} = await this.unlessChanged(pair.key, pair, {request_delete_range: {key: pair.key}});
       await this.changed();
       if (!succeeded) {
         throw new Error('Somebody else has changed this key in the meantime, so it was not deleted.');
@@ -139,7 +138,9 @@ class Pair extends Part {
 
   conflictView({theirs, differences}) {
     const text = `Somebody else has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
-    return html`<div class="body">${notice('bad', text)}${differences}</div>
+    const unleased = this.draft?.based?.lease && !theirs?.lease;
+    const warning = unleased ? notice('warn', 'The key has lost its lease. Yours would stay for good.') : '';
+    return html`<div class="body">${notice('bad', text)}${warning}${differences}</div>
       <div class="foot">
         <button @click=${this.discard}>Take theirs</button>
         <button @click=${() => (this.conflict = undefined)}>Go on editing</button>

@@ -33,7 +33,7 @@ export default class Performance extends Part {
   static properties = {samples: {state: true}, slow: {state: true}};
 
   get range() {
-    return this.query.range in RANGES ? this.query.range : '10m';
+    return Object.hasOwn(RANGES, this.query.range) ? this.query.range : '10m';
   }
 
   willUpdate() {

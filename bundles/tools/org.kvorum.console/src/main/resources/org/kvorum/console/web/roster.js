@@ -29,8 +29,13 @@ export const role = one =>
     ? html`<span class="leader">${icon('crown')}Leader</span>`
     : one.learner ? 'Learner' : one.answers ? 'Follower' : 'Voter';
 
-export const lag = ({behind}) =>
-  behind === undefined ? '–' : behind ? `${count(behind, 'entry', 'entries')} behind` : 'Up to date';
+/** Without a leader, no member knows the end of the log. */
+export function lag({behind}) {
+  if (behind === undefined || !state.cluster.leader) {
+    return '–';
+  }
+  return behind ? `${count(behind, 'entry', 'entries')} behind` : 'Up to date';
+}
 
 /** The bar and its text show the same two numbers. */
 export function space(one) {

@@ -43,6 +43,13 @@ function momentOf(text) {
 class Undo extends Part {
   static properties = {preview: {state: true}, result: {state: true}};
 
+  willUpdate(changed) {
+    if (changed.has('query')) {
+      this.forget();
+      this.querySelector('form')?.reset();
+    }
+  }
+
   look(event) {
     const {prefix, moment} = fieldsOf(event);
     this.forget();
@@ -59,7 +66,7 @@ class Undo extends Part {
   carryOut() {
     const {request, plan, prefix, revision} = this.preview;
     const content = html`<p>Changes ${count(changed(this.preview), 'key')} below <code>${prefix}</code> to their state
-      at revision ${number(revision)}. A key that is written after the preview stays as it is.</p>`;
+      at revision ${number(revision)}. A key that is no longer as in the preview stays as it is.</p>`;
     ask({title: 'Undo', content, action: 'Undo', danger: true}, async () => {
       const result = await action('undo', {...request, plan});
       this.forget();

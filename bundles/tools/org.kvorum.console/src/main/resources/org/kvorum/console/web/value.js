@@ -67,7 +67,7 @@ function examine(bytes, key) {
   const secret =
     PRIVATE_KEY.test(content) ||
     (object
-      ? object.kind === 'Secret'
+      ? object.kind === 'Secret' || (!object.message && loosely(key).includes('/secrets/'))
       : bytes.length > 0 && (loosely(key).includes('/secrets/') || SECRET_IN_TEXT.test(content)));
   return {words, json, object, secret, wrapped: wrapping(bytes)};
 }

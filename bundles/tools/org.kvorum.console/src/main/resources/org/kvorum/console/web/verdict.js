@@ -8,6 +8,15 @@ const VERDICTS = {
   unknown: {word: 'Unknown', tone: 'warn'},
 };
 
-/** Returns the verdict of doctor as a word and a tone, also while there is none. */
-export const verdictOf = (health, lost) =>
-  VERDICTS[health?.verdict] ?? (lost ? {word: 'No answer', tone: 'bad'} : {word: 'Checking…', tone: ''});
+/** Returns the verdict of doctor as a word, a tone and a summary; also while there is none, or it is overtaken. */
+export function verdictOf({health, cluster, lost}) {
+  if (!health) {
+    return lost
+      ? {word: 'No answer', tone: 'bad', summary: 'The state of the cluster is unknown.'}
+      : {word: 'Checking…', tone: '', summary: 'Checking the cluster…'};
+  }
+  const verdict = VERDICTS[health.verdict];
+  return cluster && !cluster.leader && verdict.tone !== 'bad'
+    ? {word: 'No leader', tone: 'bad', summary: 'This member has no leader. Doctor examines the cluster again.'}
+    : {...verdict, summary: health.summary, writes: health.verdict === 'healthy' || health.verdict === 'degraded'};
+}

@@ -19,7 +19,8 @@ export async function timesOf(revisions, signal) {
 /** Returns two values of a key side by side, in the best view in which they differ. */
 export async function comparison(key, [before, after], titles) {
   const {differences} = await import('./difference.js');
-  const [{views: old}, {views: now}] = await Promise.all([views(before, key), views(after, key)]);
+  const values = await Promise.all([views(before, key), views(after, key)]);
+  const [old, now] = values.map(value => value.views);
   const pairs = now.map(view => [old.find(({name}) => name === view.name)?.text, view.text]);
   const [left, right] = pairs.find(([one, other]) => one !== undefined && one !== other) ?? [old[0].text, now[0].text];
   const side = (text, line, tone) =>
@@ -33,10 +34,13 @@ export async function comparison(key, [before, after], titles) {
         ];
   const rows = await differences(left, right);
   const cut = `${count(rows.length - ROWS_MAX, 'further row')} not shown. Save the values to compare them in full.`;
-  return html`<div class="differences" role="group" aria-label="Differences" tabindex="0">
+  const shown = html`<div class="differences" role="group" aria-label="Differences" tabindex="0">
     ${titles.map(title => html`<strong>${title}</strong>`)}${rows.slice(0, ROWS_MAX).map(row)}
     ${rows.length > ROWS_MAX ? html`<span class="skipped">${cut}</span>` : ''}
   </div>`;
+  return values.some(value => value.secret)
+    ? html`<details class="secret"><summary>Show the differences, which contain a secret</summary>${shown}</details>`
+    : shown;
 }
 
 /** The older values of a pair, and the differences between each one and the next. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address, go} from './address.js';
-import {compare, decode, nameOf, prefixEnd, prefixRange, read, stream} from './api.js';
+import {compare, decode, nameOf, prefixEnd, prefixRange, read, refusal, stream} from './api.js';
 import {may, state} from './state.js';
 import {Part, badge, count, empty, fieldsOf, heading, icon, keyLink, loading, number, panel, pause} from './ui.js';
 import {revisionLink, table, time} from './ui.js';
@@ -27,20 +27,24 @@ export default class Watch extends Part {
     }
   }
 
-  /** Goes on after the last change that was received, also after a lost connection. */
-  async follow() {
+  /** Goes on after the last change that was received: after a lost connection, and when the tab is seen again. */
+  follow() {
     const signal = this.anew();
-    this.phase = may.readPrefix(read(this.query.prefix ?? '')) ? 'connecting' : 'forbidden';
-    while (!signal.aborted && (this.phase === 'connecting' || this.phase === 'running')) {
-      try {
-        await this.receive(signal);
-      } catch (failure) {
-        if (!signal.aborted) {
-          this.lost = failure.message;
-          this.phase = failure.status === 0 ? 'connecting' : 'failed';
+    const attempt = request =>
+      this.receive(request).catch(failure => {
+        if (request.aborted) {
+          throw failure;
         }
-      }
-      await pause(1000);
+        this.phase = 'connecting';
+        if (failure.status === 0) {
+          throw failure;
+        }
+        this.halt('failed');
+        this.failure = failure.message;
+      });
+    this.phase = may.readPrefix(read(this.query.prefix ?? '')) ? 'connecting' : 'forbidden';
+    if (this.phase === 'connecting') {
+      this.repeat(attempt, 1000, signal);
     }
   }
 
@@ -50,7 +54,7 @@ export default class Watch extends Part {
     for await (const answer of stream('watch', {create_request: this.request}, signal)) {
       if (answer.canceled) {
         const compacted = `The history before revision ${number(answer.compact_revision)} is compacted.`;
-        throw new Error(answer.compact_revision ? compacted : answer.cancel_reason);
+        throw refusal(answer.compact_revision ? compacted : answer.cancel_reason, 400);
       }
       present ??= Number(answer.header.revision);
       this.request.start_revision ??= present + 1;
@@ -64,9 +68,11 @@ export default class Watch extends Part {
         this.total++;
       }
       this.arrived = this.arrived.slice(-EVENTS_MAX);
-      this.drawing ??= this.run(() => this.draw()).finally(() => (this.drawing = undefined));
+      this.drawing ??= this.draw()
+        .catch(failure => (this.failure = failure.message))
+        .finally(() => (this.drawing = undefined));
       if (only && events.length) {
-        this.phase = 'complete';
+        this.halt('complete');
         return;
       }
     }
@@ -95,9 +101,9 @@ export default class Watch extends Part {
     }
   }
 
-  halt() {
+  halt(phase) {
     this.anew();
-    this.phase = 'paused';
+    this.phase = phase;
   }
 
   /** Offers the prefixes that the user may read. */
@@ -133,7 +139,7 @@ export default class Watch extends Part {
     const {prefix = '', from = '', revision} = this.query;
     const button = (picture, text, click) => html`<button @click=${click}>${icon(picture)}${text}</button>`;
     const controls = {
-      running: [badge('good', 'Live'), button('pause', 'Pause', this.halt)],
+      running: [badge('good', 'Live'), button('pause', 'Pause', () => this.halt('paused'))],
       paused: [badge('', 'Paused'), button('play', 'Continue', this.follow)],
     };
     const newest = this.total > EVENTS_MAX ? `, of which these are the last ${EVENTS_MAX}` : '';

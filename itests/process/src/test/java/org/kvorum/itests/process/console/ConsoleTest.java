@@ -128,12 +128,24 @@ class ConsoleTest {
     void aConsoleWhoseMemberIsGoneShowsNoOldVerdict() throws Exception {
         console.open(member, "");
         browser.find("[data-tile='Failures tolerated'] .large", "1");
+        member.process().freeze();
+        try {
+            findNoVerdict();
+        } finally {
+            member.process().thaw();
+        }
+        browser.find("[data-tile='Failures tolerated'] .large", "1");
         member.kill();
+        findNoVerdict();
+        browser.open("about:blank");
+        assertThat(browser.errors())
+                .allMatch(error -> error.contains("net::ERR_") || error.contains("Failed to fetch"));
+    }
+
+    private static void findNoVerdict() {
         browser.find("#verdict", "unknown");
         browser.find(".verdict", "No answer");
         assertThat(browser.text("main")).doesNotContain("Healthy", "tolerated");
-        browser.open("about:blank");
-        assertThat(browser.errors()).allMatch(error -> error.contains("net::ERR_") || error.contains("Failed to fetch"));
     }
 
     @Test
@@ -254,6 +266,14 @@ class ConsoleTest {
                 .isEqualTo(true);
         browser.click("button", "Show the secret");
         console.findValue(password);
+
+        put("/app/secrets/db", "hunter2");
+        put("/app/secrets/db", "");
+        console.go("keys?key=/app/secrets/db");
+        browser.find("h2", "/app/secrets/db");
+        browser.click(".tabs button", "History");
+        browser.find(".secret", "contain a secret");
+        assertThat(browser.text("main")).doesNotContain("hunter2");
     }
 
     private static ByteSequence kubernetes(String kind, String name, String fields) {
