@@ -29,7 +29,7 @@ public interface Undo {
      */
     record Means(RpcChannel channel, Environment environment, Stop stop) {}
 
-    /** What happens to a key. */
+    /** The change that an undo makes to one key. */
     enum Action {
         /** It was deleted, and is put back. */
         RESTORE,

@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.kvorum.api.env.Environment;
 import org.kvorum.cli.Commands;
 import org.kvorum.cli.Connector;
 import org.kvorum.cli.Execution;
-import org.kvorum.cli.Host;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.MemberHost;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.Streams;
 
@@ -39,7 +36,9 @@ final class KvorumctlRun {
         var execution = new Execution(
                 connector,
                 new Streams(streams.input(), streams.output(), errors),
-                new ShellHost(environment, passwords),
+                new MemberHost(
+                        environment,
+                        prompt -> passwords.map(terminal -> terminal.question().apply(prompt))),
                 new Stop());
         int code = commands.run(styled(words), execution);
         if (code != 0) {
@@ -59,37 +58,5 @@ final class KvorumctlRun {
         }
         styled.addAll(words.subList(end, words.size()));
         return styled;
-    }
-
-    private record ShellHost(Environment environment, Optional<KvorumCommands.Passwords> passwords) implements Host {
-        @Override
-        public Map<String, String> variables() {
-            return Map.of();
-        }
-
-        @Override
-        public Instant now() {
-            return environment.clock().instant();
-        }
-
-        @Override
-        public long nanoTime() {
-            return environment.ticker().nanos();
-        }
-
-        @Override
-        public Optional<Programs> programs() {
-            return Optional.empty();
-        }
-
-        @Override
-        public boolean isTerminal() {
-            return false;
-        }
-
-        @Override
-        public Optional<String> askPassword(String prompt) {
-            return passwords.map(terminal -> terminal.question().apply(prompt));
-        }
     }
 }

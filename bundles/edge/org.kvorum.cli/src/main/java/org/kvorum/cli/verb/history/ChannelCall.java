@@ -4,15 +4,11 @@ package org.kvorum.cli.verb.history;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.kvorum.api.env.Environment;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.Execution;
-import org.kvorum.cli.Host;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.MemberHost;
 import org.kvorum.cli.Streams;
 import org.kvorum.cli.Undo;
 import org.kvorum.cli.command.Call;
@@ -26,8 +22,8 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 
-/** The surroundings of a command that has one channel, and neither a command line nor a terminal. */
-record ChannelCall(RpcClient any, Environment environment) implements Connections, Host {
+/** The connections of a command that has one channel, and neither a command line nor a terminal. */
+record ChannelCall(RpcClient any) implements Connections {
     /** Returns a call with the default flags, whose output is dropped. The caller closes it. */
     static Call open(Undo.Means means) {
         var flags = GlobalFlags.ofShell();
@@ -38,11 +34,12 @@ record ChannelCall(RpcClient any, Environment environment) implements Connection
             throw new AssertionError("there are no words", e);
         }
         var client = new RpcClient(ChannelSource.of(means.channel()), Credentials.NONE, Scheduler.system());
-        var around = new ChannelCall(client, means.environment());
+        var connections = new ChannelCall(client);
+        var host = new MemberHost(means.environment(), prompt -> Optional.empty());
         var nowhere = OutputStream.nullOutputStream();
         var streams = new Streams(InputStream.nullInputStream(), nowhere, nowhere);
-        var call =
-                new Call("", new Execution(values -> around, streams, around, means.stop()), words, List.of(), flags);
+        var call = new Call(
+                "", new Execution(values -> connections, streams, host, means.stop()), words, List.of(), flags);
         call.client().cancelOnStop();
         return call;
     }
@@ -65,35 +62,5 @@ record ChannelCall(RpcClient any, Environment environment) implements Connection
     @Override
     public void close() {
         any.scheduler().close();
-    }
-
-    @Override
-    public Map<String, String> variables() {
-        return Map.of();
-    }
-
-    @Override
-    public Instant now() {
-        return environment.clock().instant();
-    }
-
-    @Override
-    public long nanoTime() {
-        return environment.ticker().nanos();
-    }
-
-    @Override
-    public Optional<Programs> programs() {
-        return Optional.empty();
-    }
-
-    @Override
-    public boolean isTerminal() {
-        return false;
-    }
-
-    @Override
-    public Optional<String> askPassword(String prompt) {
-        return Optional.empty();
     }
 }
