@@ -3,7 +3,8 @@ import {html} from 'lit';
 import {address} from './address.js';
 import {data, decode, encode, hexadecimal, member, read} from './api.js';
 import {may, publish, state} from './state.js';
-import {Part, ask, empty, facts, icon, leaseLink, notice, number, revisionLink, save, size, tell} from './ui.js';
+import {Part, ask, button, empty, facts, icon, leaseLink, notice, number, revisionLink, save, size} from './ui.js';
+import {tell} from './ui.js';
 import {views} from './value.js';
 import {comparison, timesOf} from './versions.js';
 
@@ -181,16 +182,14 @@ class Pair extends Part {
     const hidden = value.secret && !this.revealed;
     const writable = !this.revision && may.write(this.key);
     const editable = writable && !hidden && value.views.find(view => view.editable);
-    const button = (offered, picture, text, click, style = '') =>
-      offered ? html`<button class=${style} @click=${click}>${icon(picture)}${text}</button>` : '';
     const cover = empty('eye-off', 'This value is a secret', 'It stays hidden until you ask.');
     return html`${hidden ? cover : this.reader(this.found)}
       <div class="foot">
-        ${button(hidden, 'eye', 'Show the secret', () => (this.revealed = true))}
-        ${button(this.revealed, 'eye-off', 'Hide', () => (this.revealed = false))}
-        ${button(editable, 'pencil', 'Edit', () => this.edit(editable))}
-        ${button(!hidden, 'download', 'Save as file', () => save('value', [decode(pair.value)]))}
-        ${button(writable, 'trash-2', 'Delete', this.deleteKey, 'danger')}
+        ${hidden ? button('eye', 'Show the secret', () => (this.revealed = true)) : ''}
+        ${this.revealed ? button('eye-off', 'Hide', () => (this.revealed = false)) : ''}
+        ${editable ? button('pencil', 'Edit', () => this.edit(editable)) : ''}
+        ${!hidden ? button('download', 'Save as file', () => save('value', [decode(pair.value)])) : ''}
+        ${writable ? button('trash-2', 'Delete', this.deleteKey, 'danger') : ''}
         ${writable && !hidden && !editable ? html`<span class="quiet small">Only text can be edited.</span>` : ''}
       </div>`;
   }
@@ -199,7 +198,7 @@ class Pair extends Part {
     const create = () => this.edit({text: '', language: 'text'});
     return html`${empty('file', this.revision ? 'This key did not exist then' : 'This key does not exist')}
       ${!this.revision && may.write(this.key)
-        ? html`<div class="foot"><button class="main" @click=${create}>${icon('plus')}Create it</button></div>`
+        ? html`<div class="foot">${button('plus', 'Create it', create, 'main')}</div>`
         : ''}`;
   }
 

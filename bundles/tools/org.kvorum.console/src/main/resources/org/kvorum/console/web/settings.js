@@ -35,7 +35,7 @@ export default class Settings extends Part {
     const groups = Map.groupBy(settings.filter(one => matches(one) && (one.changed || !only)), one => one.group);
     const link = (text, wanted) => [text, address('settings', {...this.query, only: wanted}), only === wanted];
     const changed = settings.filter(one => one.changed).length;
-    return html`<div class="row toolbar">
+    return html`<div class="row">
         ${searchField('Search settings', search, text => refine('settings', {...this.query, search: text}))}
         ${choices('Which settings', [link(`All ${settings.length}`), link(`${changed} changed`, 'changed')])}
       </div>

@@ -128,6 +128,10 @@ const TONES = {good: 'circle-check', warn: 'triangle-alert', bad: 'circle-alert'
 
 export const icon = name => html`<span class="icon" .style=${`mask-image: url(/console/icons/${name}.svg)`}></span>`;
 
+/** A button with an icon and a text. */
+export const button = (picture, text, click, style = '') =>
+  html`<button class=${style} @click=${click}>${icon(picture)}${text}</button>`;
+
 /** A button that shows only an icon. */
 export const iconButton = (picture, label, click) =>
   html`<button class="plain" aria-label=${label} title=${label} @click=${click}>${icon(picture)}</button>`;

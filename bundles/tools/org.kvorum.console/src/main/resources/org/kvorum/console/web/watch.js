@@ -3,7 +3,7 @@ import {html} from 'lit';
 import {address, go} from './address.js';
 import {compare, decode, nameOf, prefixEnd, prefixRange, read, refusal, stream} from './api.js';
 import {may, state} from './state.js';
-import {Part, badge, count, empty, fieldsOf, heading, icon, keyLink, loading, number, panel, pause} from './ui.js';
+import {Part, badge, button, count, empty, fieldsOf, heading, keyLink, loading, number, panel, pause} from './ui.js';
 import {revisionLink, table, time} from './ui.js';
 import {preview} from './value.js';
 import {timesOf} from './versions.js';
@@ -137,14 +137,13 @@ export default class Watch extends Part {
 
   render() {
     const {prefix = '', from = '', revision} = this.query;
-    const button = (picture, text, click) => html`<button @click=${click}>${icon(picture)}${text}</button>`;
     const controls = {
       running: [badge('good', 'Live'), button('pause', 'Pause', () => this.halt('paused'))],
       paused: [badge('', 'Paused'), button('play', 'Continue', this.follow)],
     };
     const newest = this.total > EVENTS_MAX ? `, of which these are the last ${EVENTS_MAX}` : '';
     return html`${heading('Watch', revision ? `The changes of revision ${revision}.` : 'Changes, as they happen.')}
-      <form class="row fields toolbar" @submit=${event => go('watch', fieldsOf(event))}>
+      <form class="row fields" @submit=${event => go('watch', fieldsOf(event))}>
         <label class="grow">Keys that begin with
           <input name="prefix" class="mono" placeholder="all keys" .value=${prefix}></label>
         <label>From revision
