@@ -46,6 +46,7 @@ final class KarafOptions {
                 editConfigurationFilePut(
                         MAVEN, "org.ops4j.pax.url.mvn.localRepository", System.getProperty("repository.local")),
                 editConfigurationFilePut(MAVEN, "org.ops4j.pax.url.mvn.timeout", "60000"),
+                editConfigurationFilePut("etc/config.properties", "felix.fileinstall.enableConfigSave", "false"),
                 vmOptions(
                         "-XX:TieredStopAtLevel=1",
                         // what Karaf needs of the options in its start script

@@ -73,6 +73,8 @@ final class KvorumFramework implements AutoCloseable {
         settings.put("felix.fileinstall.dir", seat.folder().resolve("conf").toString());
         settings.put("felix.fileinstall.poll", "100");
         settings.put("felix.fileinstall.noInitialDelay", "true");
+        // as in the launcher: File Install would rewrite each file, and could meanwhile read it as an empty one
+        settings.put("felix.fileinstall.enableConfigSave", "false");
         // do not load missing classes from the test class path
         settings.put("felix.bootdelegation.implicit", "false");
         settings.put("felix.service.urlhandlers", "false");

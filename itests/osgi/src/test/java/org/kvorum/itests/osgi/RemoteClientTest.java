@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,35 +35,17 @@ final class RemoteClientTest {
                 }
             }
 
-            // Configuration Admin has just started, so the component may get its configuration twice, and start anew.
-            int attempts = 0;
-            while (!put(application)) {
-                assertThat(++attempts).as("clients that were closed at once").isLessThan(5);
-            }
+            assertThat(application.awaitService(KEY_VALUE, KvorumFramework.PATIENCE))
+                    .isTrue();
+            var reference = application.context().getAllServiceReferences(KEY_VALUE, "(kvorum.client=a)")[0];
+            var keys = application.context().getService(reference);
+            var type = application.bundle("org.kvorum.api").loadClass(KEY_VALUE);
+            var put = type.getMethod("put", String.class, String.class).invoke(keys, "greeting", "hello");
 
+            assertThat((CompletableFuture<?>) put).succeedsWithin(KvorumFramework.PATIENCE);
             try (var reader = new EtcdClient(member.seat().clientUrl())) {
                 assertThat(reader.value("greeting")).contains("hello");
             }
-        }
-    }
-
-    /** Writes a key through the service; returns false if that has gone meanwhile. */
-    private static boolean put(KvorumFramework application) throws Exception {
-        assertThat(application.awaitService(KEY_VALUE, KvorumFramework.PATIENCE))
-                .isTrue();
-        var references = application.context().getAllServiceReferences(KEY_VALUE, "(kvorum.client=a)");
-        var keys = references == null ? null : application.context().getService(references[0]);
-        if (keys == null) {
-            return false;
-        }
-        var type = application.bundle("org.kvorum.api").loadClass(KEY_VALUE);
-        var put = type.getMethod("put", String.class, String.class).invoke(keys, "greeting", "hello");
-        try {
-            ((CompletableFuture<?>) put).get();
-            return true;
-        } catch (ExecutionException e) {
-            assertThat(e).hasMessageContaining("the client is closed");
-            return false;
         }
     }
 }
