@@ -34,6 +34,16 @@ public final class Doctor {
         }
     }
 
+    /** The failure of a call that has no way to its member. */
+    public static final class NotAskedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** Creates an exception that says why there is no way. */
+        public NotAskedException(String reason) {
+            super(reason);
+        }
+    }
+
     /**
      * Collects the facts about a cluster. Blocks for more than a second.
      *

@@ -14,7 +14,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Doctor;
-import org.kvorum.client.diagnosis.Facts;
 import org.kvorum.client.net.Page;
 import org.kvorum.console.request.Base64Text;
 
@@ -89,8 +88,9 @@ record Witnesses(Member member, List<MemberInfo> members, Witness own) implement
                 .ask(asked.get().id(), Witness.TOPIC, question, Witness.TIMEOUT)
                 .exceptionallyCompose(failure -> failed(
                         "it was asked at " + String.join(", ", asked.get().peerUrls())))
-                .thenCompose(answer ->
-                        answer.map(CompletableFuture::completedFuture).orElseGet(() -> failed(Facts.NOT_ASKED)));
+                .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> CompletableFuture.failedFuture(
+                                new Doctor.NotAskedException("it is an etcd, or its console has not started"))));
     }
 
     private static <T> CompletableFuture<T> failed(String reason) {

@@ -18,11 +18,11 @@ final class AccessChecks {
         // An endpoint that fails is most often a member, which has its own finding.
         if (roster.members().stream().allMatch(member -> member.observation().isPresent())) {
             facts.failures()
-                    .forEach((endpoint, error) -> findings.add(new Finding(
+                    .forEach((endpoint, failure) -> findings.add(new Finding(
                             roster.members().isEmpty() ? CRITICAL : WARNING,
                             Topic.ACCESS,
                             endpoint,
-                            Phrases.because("It does not answer", error),
+                            Phrases.because("It does not answer", failure.reason()),
                             "Check --endpoints, the flags for TLS, and that the member runs.")));
         }
         var observations = roster.members().isEmpty() ? facts.observations() : roster.observations();

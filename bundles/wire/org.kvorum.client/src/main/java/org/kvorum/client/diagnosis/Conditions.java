@@ -106,7 +106,8 @@ record Conditions(Facts facts, List<Observation> observations) {
         if (member.clientUrls().isEmpty()) {
             return member.peerUrls().isEmpty() ? "its address is not known" : "it has never started";
         }
-        var url = member.clientUrls().get(0);
-        return facts.failures().getOrDefault(url, "another server answers at " + url);
+        return facts.failureOf(member)
+                .map(Facts.Failure::reason)
+                .orElse("another server answers at " + member.clientUrls().get(0));
     }
 }

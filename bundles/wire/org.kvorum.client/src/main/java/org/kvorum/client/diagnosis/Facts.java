@@ -4,8 +4,10 @@ package org.kvorum.client.diagnosis;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
 
 /**
  * The known facts about a cluster.
@@ -17,11 +19,15 @@ import org.kvorum.api.kv.KvHash;
  */
 public record Facts(
         List<Observation> observations,
-        Map<String, String> failures,
+        Map<String, Failure> failures,
         Map<Long, Long> earlierCommits,
         Map<Long, KvHash.Value> hashes) {
-    /** The failure of an endpoint that an observer inside the cluster has no way to ask. It says nothing against it. */
-    public static final String NOT_ASKED = "it is an etcd, or its console has not started";
+    /**
+     * Why an endpoint has not answered.
+     *
+     * @param asked false if the observer has no way to ask it, which says nothing against it
+     */
+    public record Failure(String reason, boolean asked) {}
 
     /** Copies the collections. */
     public Facts {
@@ -29,5 +35,10 @@ public record Facts(
         failures = Collections.unmodifiableMap(new TreeMap<>(failures));
         earlierCommits = Map.copyOf(earlierCommits);
         hashes = Map.copyOf(hashes);
+    }
+
+    /** Returns the failure at the first client URL of a member. */
+    Optional<Failure> failureOf(MemberInfo member) {
+        return member.clientUrls().stream().findFirst().map(failures::get);
     }
 }

@@ -34,7 +34,7 @@ final class MemberChecks {
     private static Optional<Finding> condition(Facts facts, Roster roster, MemberState member) {
         return switch (member.condition()) {
             case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
-            case CONNECTED -> connected(member);
+            case CONNECTED -> connected(facts, member);
             case LEADERLESS ->
                 roster.hasLeader()
                         ? about(
@@ -96,8 +96,10 @@ final class MemberChecks {
         };
     }
 
-    private static Optional<Finding> connected(MemberState member) {
-        return member.detail().equals(Facts.NOT_ASKED)
+    private static Optional<Finding> connected(Facts facts, MemberState member) {
+        return facts.failureOf(member.info())
+                        .filter(failure -> !failure.asked())
+                        .isPresent()
                 ? about(
                         member,
                         Finding.Severity.NOTE,

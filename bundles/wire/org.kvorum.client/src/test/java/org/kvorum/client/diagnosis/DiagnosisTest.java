@@ -63,6 +63,7 @@ final class DiagnosisTest {
                         three().hidden(1),
                         "DEGRADED 1; WARNING ACCESS m1",
                         "Other members reach it"),
+                row("not asked", three().unasked(2), "HEALTHY 1; NOTE ACCESS m2", "cannot be examined from here"),
                 row(
                         "a leader proves a majority",
                         three().hidden(2, 3).all(m -> m.metrics = false),

@@ -28,7 +28,7 @@ import org.kvorum.command.AlarmRequest;
 /** The facts about a healthy cluster with {@code --auto-repair}, which a test then spoils. Member mN has the id N. */
 final class Scene {
     private final Map<Long, Actor> actors = new TreeMap<>();
-    private final Map<String, String> failures = new HashMap<>();
+    private final Map<String, Facts.Failure> failures = new HashMap<>();
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
     private final List<Inspection.Report> reports = new ArrayList<>();
     private final List<MemberInfo> vacancies = new ArrayList<>();
@@ -90,6 +90,12 @@ final class Scene {
         return this;
     }
 
+    /** Leaves the observer no way to ask a member. */
+    Scene unasked(long id) {
+        failures.put(url(id), new Facts.Failure("it is an etcd", false));
+        return with(id, member -> member.answers = false);
+    }
+
     Scene down(long... ids) {
         LongStream.of(ids).forEach(id -> all(member -> member.unreached.add(id)));
         return hidden(ids);
@@ -100,7 +106,7 @@ final class Scene {
     }
 
     Scene failing(String endpoint) {
-        failures.put(endpoint, "connection refused");
+        failures.put(endpoint, new Facts.Failure("connection refused", true));
         return this;
     }
 

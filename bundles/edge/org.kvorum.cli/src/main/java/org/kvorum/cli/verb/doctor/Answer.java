@@ -10,16 +10,17 @@ import java.util.concurrent.TimeoutException;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.env.Futures;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Doctor;
 import org.kvorum.cli.command.GoStatus;
+import org.kvorum.client.diagnosis.Facts;
 
 /**
  * The outcome of a request.
  *
  * @param value empty if it has failed
- * @param error why it has failed; empty if it has not
- * @param refusedConnection whether nothing listens at the endpoint
+ * @param cause empty if it has not failed
  */
-record Answer<T>(Optional<T> value, String error, boolean refusedConnection) {
+record Answer<T>(Optional<T> value, Optional<Throwable> cause) {
     /**
      * Waits for a request.
      *
@@ -27,14 +28,29 @@ record Answer<T>(Optional<T> value, String error, boolean refusedConnection) {
      */
     static <T> Answer<T> of(Future<T> request) {
         try {
-            return new Answer<>(Optional.of(request.get()), "", false);
+            return new Answer<>(Optional.of(request.get()), Optional.empty());
         } catch (ExecutionException failed) {
-            var cause = Futures.unwrap(failed);
-            return new Answer<>(Optional.empty(), text(cause), cause.getCause() instanceof ConnectException);
+            return new Answer<>(Optional.empty(), Optional.of(Futures.unwrap(failed)));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(CommandFailure.INTERRUPTED, GoStatus.CANCELED);
         }
+    }
+
+    /** Returns why it has failed; empty if it has not. */
+    String error() {
+        return cause.map(Answer::text).orElse("");
+    }
+
+    /** Returns its failure as a fact about the endpoint. */
+    Optional<Facts.Failure> failure() {
+        return cause.map(thrown -> new Facts.Failure(text(thrown), !(thrown instanceof Doctor.NotAskedException)));
+    }
+
+    /** Returns whether nothing listens at the endpoint. */
+    boolean refusedConnection() {
+        return cause.filter(thrown -> thrown.getCause() instanceof ConnectException)
+                .isPresent();
     }
 
     private static String text(Throwable failure) {

@@ -77,7 +77,8 @@ public final class Examination {
                 observations,
                 visits.values().stream()
                         .filter(visit -> visit.observation().isEmpty())
-                        .collect(Collectors.toMap(Visit::endpoint, Visit::error)),
+                        .collect(Collectors.toMap(
+                                Visit::endpoint, visit -> visit.failure().orElseThrow())),
                 earlier.stream()
                         .collect(Collectors.toMap(
                                 Observation::id, seen -> seen.status().committedIndex(), Math::max)),

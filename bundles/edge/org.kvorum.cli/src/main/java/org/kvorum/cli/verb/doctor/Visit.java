@@ -10,6 +10,7 @@ import org.kvorum.api.member.Method;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.command.Client;
 import org.kvorum.client.diagnosis.ClockOffset;
+import org.kvorum.client.diagnosis.Facts;
 import org.kvorum.client.diagnosis.Observation;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
@@ -18,9 +19,10 @@ import org.kvorum.proto.etcdserverpb.StatusResponse;
  * The answers of one endpoint to all questions. None of them needs a majority.
  *
  * @param observation empty if the endpoint has said nothing
- * @param error why it has said nothing
+ * @param failure why it has not told its status
  */
-record Visit(String endpoint, Optional<Observation> observation, Optional<Scrape> scrape, String error) {
+record Visit(
+        String endpoint, Optional<Observation> observation, Optional<Scrape> scrape, Optional<Facts.Failure> failure) {
     /** Fails if the member is damaged or stalled. Needs no user. */
     private static final String HEALTH = "/health?serializable=true&exclude=NOSPACE";
 
@@ -50,7 +52,7 @@ record Visit(String endpoint, Optional<Observation> observation, Optional<Scrape
         var scraped = Answer.of(page);
         // A call waits for a connection until its deadline; the page fails at once. A shell needs no connection.
         if (scraped.refusedConnection() && !requests.isLocal(endpoint)) {
-            return new Visit(endpoint, Optional.empty(), Optional.empty(), scraped.error());
+            return new Visit(endpoint, Optional.empty(), Optional.empty(), scraped.failure());
         }
         var told = Answer.of(status);
         // Behind a balancer, another member may have served the page.
@@ -64,7 +66,7 @@ record Visit(String endpoint, Optional<Observation> observation, Optional<Scrape
                     endpoint,
                     scrape.map(got -> ofMetrics(requests, endpoint, got, earlier, told.error())),
                     scrape,
-                    told.error());
+                    told.failure());
         }
         var response = told.value().get();
         var own = Answer.of(inspected).value();
@@ -83,7 +85,7 @@ record Visit(String endpoint, Optional<Observation> observation, Optional<Scrape
                 own.map(Inspected::clock).or(() -> scrape.flatMap(Scrape::clock)),
                 scrape.map(got -> got.measurements(earlier)),
                 inspection);
-        return new Visit(endpoint, Optional.of(observation), scrape, "");
+        return new Visit(endpoint, Optional.of(observation), scrape, Optional.empty());
     }
 
     /** With authentication, nobody can log in while there is no majority. The pages still tell the most. */
