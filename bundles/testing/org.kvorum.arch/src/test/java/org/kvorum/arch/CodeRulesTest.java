@@ -45,6 +45,17 @@ final class CodeRulesTest {
         assertThat(classesWith(UNWRAPPING)).containsExactlyInAnyOrderElementsOf(UNWRAPPERS);
     }
 
+    /** The components runtime tries constructors in any order, and logs an error for each one that does not fit. */
+    @Test
+    void aComponentHasAtMostOneConstructorWithParameters() {
+        var constructor = "\\n    public \\1\\((?!\\))";
+        var two = Pattern.compile(
+                "(?s)\\n@Component\\b.*?\\npublic final class (\\w+).*?" + constructor + ".*?" + constructor);
+        assertThat(classesWith(two)).isEmpty();
+        assertThat("\n@Component\npublic final class A {\n    public A(B b) {}\n    public A(C c) {}")
+                .containsPattern(two);
+    }
+
     @Test
     void onlyTheRunningMemberKnowsTheAssembly() {
         assertThat(classesWith(Pattern.compile("\\bMemberAssembly\\b")))

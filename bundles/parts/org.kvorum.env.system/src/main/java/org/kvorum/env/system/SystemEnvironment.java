@@ -31,7 +31,6 @@ public final class SystemEnvironment implements Environment {
     private static final MemoryBudget HEAP =
             new MemoryBudget(Runtime.getRuntime().maxMemory());
 
-    private final MemoryBudget memory;
     private final FailPoints failPoints;
     private final InstantSource clock = InstantSource.system();
     private final Ticker ticker = System::nanoTime;
@@ -41,19 +40,12 @@ public final class SystemEnvironment implements Environment {
 
     /** Creates the environment; it holds no resources until it is used. */
     public SystemEnvironment() {
-        this(HEAP);
-    }
-
-    /** Creates an environment whose members use only this budget, instead of the whole heap. */
-    public SystemEnvironment(MemoryBudget memory) {
-        this.memory = memory;
-        this.failPoints = FailPoints.NONE;
+        this(null);
     }
 
     /** Creates an environment with the fail points of a test driver, if there is one. */
     @Activate
     public SystemEnvironment(@Reference(cardinality = ReferenceCardinality.OPTIONAL) @Nullable FailPoints driver) {
-        this.memory = HEAP;
         this.failPoints = driver == null ? FailPoints.NONE : driver;
     }
 
@@ -79,7 +71,7 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public MemoryBudget memory() {
-        return memory;
+        return HEAP;
     }
 
     @Override
