@@ -10,6 +10,8 @@ import org.rocksdb.Status;
 
 /** Turns the errors of RocksDB into those of the port. */
 final class Failures {
+    private static final String DENIED = "Permission denied";
+
     private Failures() {}
 
     /** @param action what has failed, such as "read" */
@@ -22,6 +24,10 @@ final class Failures {
         if (code == Status.Code.IOError && message.contains(directory.resolve("LOCK") + ":")) {
             return new StorageException(
                     finding + ": another process, or this one, has it open; stop that first", cause);
+        }
+        // RocksDB can report this as an invalid argument.
+        if (message.contains(DENIED)) {
+            return ofDisk(finding, cause);
         }
         // Our arguments are always the same, so an invalid one is a database or a column family that is missing.
         boolean damage = code == Status.Code.Corruption
@@ -39,7 +45,9 @@ final class Failures {
     }
 
     private static StorageException ofDisk(String finding, Exception cause) {
-        return new StorageException(
-                finding + ": check that its disk works and has free space, then restart the member", cause);
+        var advice = finding.contains(DENIED)
+                ? "give all its files back to the user of the member (chown -R)"
+                : "check that its disk works and has free space";
+        return new StorageException(finding + ": " + advice + ", then restart the member", cause);
     }
 }

@@ -14,14 +14,12 @@ import org.rocksdb.SstFileReader;
 /**
  * Verifies the checksums of the table files, without the cache and without decompressing them.
  *
- * <p>A pass first flushes the write buffers, so that no record depends on the write-ahead log. Then it reads the files
- * that exist at that time, by their numbers. If a compaction replaces one before its turn, the compaction has verified
- * it. A position has the numbers of the next file and of the last one.
+ * <p>A pass reads the files that exist at its beginning, by their numbers. If a compaction replaces one before its
+ * turn, the compaction has verified it. A position has the numbers of the next file and of the last one.
  */
 record FileScrub(Database database) {
     Scrubbed step(Bytes from, long bytesMax) throws RocksDBException {
         if (from.isEmpty()) {
-            database.flush();
             var files = files();
             return new Scrubbed(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.get(files.size() - 1))));
         }

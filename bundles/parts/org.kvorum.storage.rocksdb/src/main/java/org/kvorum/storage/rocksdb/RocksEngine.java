@@ -28,6 +28,6 @@ public final class RocksEngine implements StorageEngine {
     public Store open(StoreOptions options) {
         NativeLibrary.load();
         StoreDirectory.claim(options.directory(), ENGINE, FORMAT);
-        return RocksStore.open(options);
+        return RocksStore.open(options, RocksStore.FreeSpace.OF_DISK);
     }
 }

@@ -4,6 +4,7 @@ package org.kvorum.storage.rocksdb;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -22,10 +23,11 @@ import org.rocksdb.WriteOptions;
 /** A store in a RocksDB database. Closing it also closes its views, and later calls fail with an exception. */
 final class RocksStore implements Store {
     /** More than the write buffers and the files of one step of a compaction. */
-    private static final long COMPACTION_ROOM_BYTES = 512L << 20;
+    private static final long ROOM_BYTES = 512L << 20;
 
     private final Database database;
     private final BatchCount batches;
+    private final FreeSpace space;
     private final Gate gate;
     private final WriteOptions writing;
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
@@ -33,19 +35,27 @@ final class RocksStore implements Store {
     /** Used by the writer only. */
     private @Nullable FullCompaction compaction;
 
-    private RocksStore(Database database, BatchCount batches, boolean fsync) {
+    /** Tells how many bytes the disk of a directory has left. */
+    interface FreeSpace {
+        FreeSpace OF_DISK = directory -> Files.getFileStore(directory).getUsableSpace();
+
+        long bytes(Path directory) throws IOException;
+    }
+
+    private RocksStore(Database database, BatchCount batches, boolean fsync, FreeSpace space) {
+        this.space = space;
         this.database = database;
         this.batches = batches;
         this.gate = new Gate(database.directory());
         this.writing = new WriteOptions().setSync(fsync);
     }
 
-    static RocksStore open(StoreOptions options) {
+    static RocksStore open(StoreOptions options, FreeSpace space) {
         try {
             long expected = BatchCount.expected(options.directory());
             var database = new Database(options, expected == 0);
             try {
-                return new RocksStore(database, new BatchCount(database, expected), options.fsync());
+                return new RocksStore(database, new BatchCount(database, expected), options.fsync(), space);
             } catch (RocksDBException | IOException | RuntimeException e) {
                 try (database) {
                     throw e;
@@ -127,10 +137,17 @@ final class RocksStore implements Store {
         });
     }
 
-    /** After a compaction has found the disk full, RocksDB would refuse all writes. */
+    /**
+     * Returns the free space without which no optional work may write files. After a flush or a compaction has found
+     * the disk full, RocksDB refuses all writes.
+     */
+    private long roomBytes() {
+        return Math.min(ROOM_BYTES, 2 * diskBytes());
+    }
+
     private FullCompaction startCompaction() throws IOException {
-        long needed = Math.min(COMPACTION_ROOM_BYTES, 2 * diskBytes());
-        long free = Files.getFileStore(database.directory()).getUsableSpace();
+        long needed = roomBytes();
+        long free = space.bytes(database.directory());
         if (free < needed) {
             throw new StorageException("the store " + database.directory() + " was not defragmented: that needs "
                     + needed + " bytes of free disk space, and there are " + free
@@ -142,11 +159,16 @@ final class RocksStore implements Store {
     /** A file has records of several buckets, so all files are verified with the bucket {@code key}. */
     @Override
     public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
-        return gate.pass(
-                "verify",
-                () -> bucket.equals(Bucket.KEY)
-                        ? new FileScrub(database).step(from, bytesMax)
-                        : new Scrubbed(0, Bytes.EMPTY));
+        return gate.pass("verify", () -> {
+            if (!bucket.equals(Bucket.KEY)) {
+                return new Scrubbed(0, Bytes.EMPTY);
+            }
+            // After a flush, no record depends on the write-ahead log, which is not verified.
+            if (from.isEmpty() && roomBytes() <= space.bytes(database.directory())) {
+                database.flush();
+            }
+            return new FileScrub(database).step(from, bytesMax);
+        });
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,8 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.storage.contract.StorageEngineContract;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 final class RocksEngineTest extends StorageEngineContract {
     private static final Bytes ONE = Bytes.bigEndian(1);
@@ -150,6 +153,31 @@ final class RocksEngineTest extends StorageEngineContract {
                 store.write(new WriteBatch().put(Bucket.META, ONE, noise(i)));
             }
         }
+    }
+
+    @Test
+    void aFullDiskGetsNoOptionalFiles() {
+        open().close();
+        var free = new AtomicLong(100_000);
+        try (var store = RocksStore.open(new StoreOptions(directory, 32 << 20, false), place -> free.get())) {
+            write(store, 100, RocksEngineTest::noise);
+            assertThatThrownBy(store::reclaim).hasMessageContaining("was not defragmented");
+            store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE);
+            assertThat(directory).isDirectoryNotContaining("glob:**.sst");
+
+            free.set(Long.MAX_VALUE);
+            store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE);
+            assertThat(directory).isDirectoryContaining("glob:**.sst");
+        }
+    }
+
+    @Test
+    void aFileOfAnotherUserIsNoDamage() {
+        var text = "Found options incompatible with filesystem: IO error: While open CURRENT: Permission denied";
+        var error = new RocksDBException(text, new Status(Status.Code.InvalidArgument, Status.SubCode.None, text));
+        assertThat(Failures.of("open", directory, error))
+                .isExactlyInstanceOf(StorageException.class)
+                .hasMessageContaining("chown");
     }
 
     private Store open() {
