@@ -1,35 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {refine} from './address.js';
-import {action, data} from './api.js';
-import {memberName, state} from './state.js';
-import {Part, ask, badge, bar, capital, count, empty, facts, heading, memberChoices, panel} from './ui.js';
-import {searchField, silentMember, size, table, tell} from './ui.js';
+import {action} from './api.js';
+import {MemberPage} from './memberpage.js';
+import {memberName} from './state.js';
+import {ask, badge, bar, capital, count, empty, facts, panel, searchField, size, table, tell} from './ui.js';
 
-const RENEWAL = 1000;
 const KINDS = ['plugin', 'member', 'platform', 'library'];
 
 const stateBadge = text => badge(/^active$/i.test(text) ? 'good' : '', capital(text.toLowerCase()));
 
 /** The bundles, plugins and storage engines of a member. */
-export default class Platform extends Part {
-  static properties = {answer: {state: true}};
-  static follows = ['cluster'];
-
-  willUpdate(changed) {
-    if (!this.hasUpdated || (changed.has('query') && changed.get('query').member !== this.query.member)) {
-      this.follow();
-    }
-  }
-
-  follow() {
-    const {member} = this.query;
-    this.answer = undefined;
-    this.repeat(async signal => (this.answer = await data('platform', {member}, signal)), RENEWAL, this.anew());
-  }
+export default class Platform extends MemberPage {
+  name = 'platform';
+  renewal = 1000;
 
   async switchEngine(others) {
-    const member = this.query.member ?? state.session.member.id;
+    const {member} = this;
     const content = html`<p>${memberName(member)} copies its data to the new engine while it serves clients. It needs
         room for both copies. If the switch fails, it keeps its engine.</p>
       <p>Only with <code>bbolt</code> can etcd start on the data. <code>memory</code> keeps all data in the heap.</p>
@@ -94,14 +81,12 @@ export default class Platform extends Part {
     );
   }
 
+  content({storage, plugins, bundles}) {
+    return html`<div class="grid">${this.storage(storage)}${this.plugins(plugins)}</div>${this.bundles(bundles)}`;
+  }
+
   render() {
     const java = this.answer?.java;
-    const text = `The parts of which a member is made.${java ? ` It runs on Java ${java}.` : ''}`;
-    return html`${heading('Platform', text, memberChoices('platform', this.query))}
-      ${this.when(this.answer, ({answers, storage, plugins, bundles}) =>
-        answers
-          ? html`<div class="grid">${this.storage(storage)}${this.plugins(plugins)}</div>${this.bundles(bundles)}`
-          : silentMember(),
-      )}`;
+    return this.page('Platform', `The parts of which a member is made.${java ? ` It runs on Java ${java}.` : ''}`);
   }
 }

@@ -1,23 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address, refine} from './address.js';
-import {data} from './api.js';
-import {Part, badge, capital, choices, empty, heading, memberChoices, panel, searchField, silentMember} from './ui.js';
-
-const RENEWAL = 10_000;
+import {MemberPage} from './memberpage.js';
+import {badge, capital, choices, empty, panel, searchField} from './ui.js';
 
 /** The settings with which a member runs. */
-export default class Settings extends Part {
-  static properties = {answer: {state: true}};
-  static follows = ['cluster'];
-
-  willUpdate(changed) {
-    const {member} = this.query;
-    if (!this.hasUpdated || (changed.has('query') && changed.get('query').member !== member)) {
-      this.answer = undefined;
-      this.repeat(async signal => (this.answer = await data('settings', {member}, signal)), RENEWAL, this.anew());
-    }
-  }
+export default class Settings extends MemberPage {
+  name = 'settings';
+  renewal = 10_000;
 
   row(setting) {
     const value = text => (text === '' ? html`<span class="quiet">Not set</span>` : html`<code>${text}</code>`);
@@ -44,7 +34,6 @@ export default class Settings extends Part {
   }
 
   render() {
-    return html`${heading('Settings', 'The flags with which a member runs.', memberChoices('settings', this.query))}
-      ${this.when(this.answer, answer => (answer.answers ? this.content(answer) : silentMember()))}`;
+    return this.page('Settings', 'The flags with which a member runs.');
   }
 }

@@ -3,7 +3,7 @@
 import {LitElement, html, nothing, render} from 'lit';
 import {address} from './address.js';
 import {number} from './format.js';
-import {changes, state} from './state.js';
+import {changes} from './state.js';
 
 export * from './format.js';
 
@@ -197,17 +197,6 @@ export const choices = (label, links) =>
   html`<nav class="choices" aria-label=${label}>
     ${links.map(([name, href, shown]) => html`<a href=${href} aria-current=${shown ? 'true' : nothing}>${name}</a>`)}
   </nav>`;
-
-/** Links to the same page for each member. */
-export function memberChoices(page, query) {
-  const members = state.cluster?.members.filter(one => one.name) ?? [];
-  const shown = query.member ?? state.session.member.id;
-  const link = ({id, name}) => [name, address(page, {...query, member: id}), id === shown];
-  return members.length > 1 ? choices('Member', members.map(link)) : nothing;
-}
-
-export const silentMember = () =>
-  empty('server', 'This member does not answer', 'It does not run, has just started, or is an etcd.');
 
 export const searchField = (label, value, changed) =>
   html`<label class="search">${icon('search')}
