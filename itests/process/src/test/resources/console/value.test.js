@@ -83,6 +83,7 @@ test('secrets are known, and no preview shows them', async ({views, preview}) =>
     [bytes(json.slice(0, -1)), KEY],
     [bytes('data: {a: hunter2}\nkind: Secret\n'), KEY],
     [bytes(PEM), KEY],
+    [bytes('# created: today\nAGE-SECRET-KEY-1hunter2'), KEY],
     [bytes(JSON.stringify({password: 'hunter2', padding: ' '.repeat(5000), key: PEM})), KEY],
     [stored('v1', 'ConfigMap', field(2, field(1, 'key'), field(2, PEM))), KEY],
     [await gzip(bytes(PEM)), KEY],

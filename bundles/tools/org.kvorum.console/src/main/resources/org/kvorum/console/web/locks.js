@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import {html} from 'lit';
 import {address} from './address.js';
-import {data, leaseId, member, nameOf} from './api.js';
+import {data, decode, leaseId, member, nameOf, read} from './api.js';
 import {may} from './state.js';
 import {Part, ask, empty, heading, leaseLink, notice, number, revisionLink, table, tell} from './ui.js';
+import {preview} from './value.js';
 
 const RENEWAL = 2000;
 
@@ -13,7 +14,15 @@ export default class Locks extends Part {
 
   start() {
     // There is no watch for leases, so this asks again while the page is visible.
-    this.repeat(async signal => (this.list = await data('locks', {}, signal)), RENEWAL);
+    this.repeat(signal => this.renew(signal), RENEWAL);
+  }
+
+  async renew(signal) {
+    const list = await data('locks', {}, signal);
+    for (const {name, keys: [holder]} of list.locks) {
+      holder.line = holder.value && (await preview(decode(holder.value), read(`${nameOf(name)}/${holder.lease}`)));
+    }
+    this.list = list;
   }
 
   release(name, lease) {
@@ -31,7 +40,7 @@ export default class Locks extends Part {
     const release = () => this.release(name, holder.lease);
     return html`<tr>
       <td><a class="mono" href=${address('keys', {prefix: `${name}/`})}>${name}</a></td>
-      <td class="unbroken">${leaseLink(holder.lease)}<div class="quiet small">${nameOf(holder.value)}</div></td>
+      <td class="unbroken">${leaseLink(holder.lease)}<div class="quiet small">${holder.line}</div></td>
       <td class="number">${revisionLink(holder.revision)}</td>
       <td class="number">${lock.remaining >= 0 ? `${number(lock.remaining)} of ${number(lock.ttl)} s` : '–'}</td>
       <td class="unbroken">${waiting.length

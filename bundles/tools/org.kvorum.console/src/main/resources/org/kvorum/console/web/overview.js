@@ -2,14 +2,13 @@
 import {html, svg} from 'lit';
 import {address} from './address.js';
 import './chart.js';
-import {condition, conditionOf, lag, role, space} from './roster.js';
+import {NOSPACE, condition, conditionOf, lag, role, space} from './roster.js';
 import {RENEWAL, colorAt, readSamples} from './samples.js';
 import {memberName, state} from './state.js';
 import {Part, ago, capital, clock, count, duration, empty, icon, loading, notice, number} from './ui.js';
 import {panel, size, table, tile, time} from './ui.js';
 import {verdictOf} from './verdict.js';
 
-const NOSPACE = 1;
 const SECONDS = 600;
 const DAY = 86400;
 const YEAR = 365 * DAY;
@@ -42,16 +41,16 @@ export default class Overview extends Part {
   /** A ring with one part for each voter, in the colour of its condition. */
   ring() {
     const voters = state.cluster?.members.filter(one => !one.learner) ?? [];
-    const working = voters.filter(one => conditionOf(one).tone === 'good').length;
+    const running = voters.filter(one => one.answers || conditionOf(one).tone === 'good').length;
     const gap = voters.length > 1 ? 22 : 0;
     const part = (one, index) => svg`<circle class=${conditionOf(one).tone} r="40" pathLength="360"
       stroke-dasharray="${360 / voters.length - gap} 360"
       transform="rotate(${(360 * index) / voters.length + gap / 2 - 90})"></circle>`;
     const known = state.health && voters.length;
     return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
-      aria-label=${known ? `${working} of ${count(voters.length, 'voter')} work` : 'The voters are not known'}>
+      aria-label=${known ? `${running} of ${count(voters.length, 'voter')} run` : 'The voters are not known'}>
       ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
-      <text y="2">${known ? `${working}/${voters.length}` : '…'}</text>
+      <text y="2">${known ? `${running}/${voters.length}` : '…'}</text>
       <text y="17" class="small">voters</text>
     </svg>`;
   }

@@ -4,6 +4,8 @@ import {html} from 'lit';
 import {state} from './state.js';
 import {badge, bar, capital, count, icon, size} from './ui.js';
 
+export const NOSPACE = 1;
+
 const NEARLY_FULL = 0.8;
 const TONES = {healthy: 'good', connected: 'good', waiting: 'warn', repairing: 'warn', leaderless: 'warn'};
 
@@ -15,6 +17,9 @@ export function conditionOf(one) {
   }
   if (!found || (found === 'down' && one.answers)) {
     return {word: 'Checking…', tone: ''};
+  }
+  if (found === 'healthy' && state.cluster.alarms.some(({member, alarm}) => member === one.id && alarm === NOSPACE)) {
+    return {word: 'No space', tone: 'bad'};
   }
   return {word: capital(found.replace('-', ' ')), tone: TONES[found] ?? 'bad'};
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Keys in a file: one line of JSON for each, with the key and the value in base64.
-import {decode, encode, member, prefixRange, successor} from './api.js';
+import {decode, encode, member, nameOf, prefixRange, successor} from './api.js';
+import {count} from './format.js';
 
 const PAGE = 500;
 const PUTS_PER_REQUEST = 100;
@@ -22,17 +23,29 @@ export async function exportKeys(prefix, signal) {
 
 /** Returns the pairs of a file. Fails if any line is not one, so that nothing of such a file is written. */
 export function pairsOf(text) {
-  return text.split('\n').flatMap((line, index) => {
-    try {
-      const pair = line.trim() && JSON.parse(line);
-      if (pair && !decode(pair.key).length) {
-        throw new Error('the key is empty');
-      }
-      return pair ? [{key: pair.key, value: encode(decode(pair.value))}] : [];
-    } catch (cause) {
-      throw new Error(`Line ${index + 1} is not a key and a value in base64. Nothing was written.`, {cause});
+  const pairs = new Map();
+  for (const [index, line] of text.split('\n').entries()) {
+    const pair = line.trim() && pairOf(line);
+    if (pair === null || pairs.has(pair.key)) {
+      const problem = pair ? `repeats the key ${nameOf(pair.key)}` : 'is not a "key" and a "value" in base64';
+      throw new Error(`Line ${index + 1} ${problem}. Nothing was written.`);
     }
-  });
+    if (pair) {
+      pairs.set(pair.key, pair);
+    }
+  }
+  return [...pairs.values()];
+}
+
+/** Returns null if the line is not a pair. A missing value is not an empty one: that would erase the stored value. */
+function pairOf(line) {
+  try {
+    const {key, value} = JSON.parse(line);
+    const whole = typeof key === 'string' && typeof value === 'string' && decode(key).length;
+    return whole ? {key: encode(decode(key)), value: encode(decode(value))} : null;
+  } catch {
+    return null; // not JSON, or not base64
+  }
 }
 
 /** Writes pairs, many in one request. */
@@ -45,7 +58,9 @@ export async function importKeys(pairs) {
     const next = pairs[index + 1];
     if (!next || success.length === PUTS_PER_REQUEST || bytes + next.value.length > BYTES_PER_REQUEST) {
       await member('kv/txn', {success}).catch(cause => {
-        throw new Error(`${cause.message} The first ${index + 1 - success.length} keys are written.`, {cause});
+        const written = count(index + 1 - success.length, 'key');
+        const first = nameOf(success[0].request_put.key);
+        throw new Error(`${cause.message} The import has stopped at ${first}, after ${written}.`, {cause});
       });
       success = [];
       bytes = 0;

@@ -98,10 +98,17 @@ class Undo extends Part {
         : ''}`;
   }
 
+  /** Names the keys that were not undone, and the way back. */
+  outcome(result) {
+    const {refused = '', restored, skipped, changes = [], notes = []} = result;
+    const counts = restored === undefined ? '' : `Done: ${summary(result)}.`;
+    const kept = ({key, reason}) => html`<p>${keyLink(nameOf(key))} has stayed: ${reason}.</p>`;
+    const tone = refused ? 'bad' : skipped ? 'warn' : 'good';
+    return html`${notice(tone, html`${refused} ${counts}${changes.filter(({action}) => action === 'skip').map(kept)}`)}
+      ${notes.map(note => notice('info', note))}`;
+  }
+
   render() {
-    const {result} = this;
-    const counts = result?.restored === undefined ? '' : `Done: ${summary(result)}.`;
-    const done = result && notice(result.refused ? 'bad' : 'good', `${result.refused ?? ''} ${counts}`);
     return panel('Undo a prefix', html`<div class="body">
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
           <label class="grow">Keys that begin with
@@ -110,7 +117,7 @@ class Undo extends Part {
             <input name="moment" required value=${this.query.revision ?? ''} placeholder="10m"></label>
           <button ?disabled=${this.busy}>${this.busy ? 'Comparing…' : 'Preview'}</button>
         </form>
-        ${this.notice()}${done}
+        ${this.notice()}${this.result ? this.outcome(this.result) : ''}
       </div>
       ${this.preview ? this.plan(this.preview) : ''}`);
   }

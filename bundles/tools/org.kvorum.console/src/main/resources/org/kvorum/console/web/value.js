@@ -16,7 +16,7 @@ const SIGNATURES = [
   ['\xd9\xd9\xf7', 'CBOR'],
 ];
 
-const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY/;
+const PRIVATE_KEY = /-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY|AGE-SECRET-KEY-|PuTTY-User-Key-File-/;
 /** A Secret in a text that is not one whole object: a manifest in YAML, a list, or damaged JSON. */
 const SECRET_IN_TEXT = /\bkind"?: ?["']?Secret\b/;
 

@@ -114,6 +114,14 @@ final class Browser implements AutoCloseable {
                 "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
     }
 
+    /** Tells the page whether its tab is hidden. A browser without a window hides none. */
+    void setHidden(boolean hidden) {
+        run("""
+                Object.defineProperty(document, 'hidden', {value: arguments[0], configurable: true});
+                return document.dispatchEvent(new Event('visibilitychange'))
+                """, hidden);
+    }
+
     void back() {
         driver.navigate().back();
     }

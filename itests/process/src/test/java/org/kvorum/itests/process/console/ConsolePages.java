@@ -17,11 +17,16 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
 record ConsolePages(Browser browser) {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-    /** Opens a page. The console starts some seconds after the member. */
-    void open(ClusterMember member, String page) {
+    /** The console starts some seconds after the member. */
+    static void awaitConsole(ClusterMember member) {
         KvorumCluster.await(
                 "the console",
                 () -> request(member, "/console/").statusCode() == 200 ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Opens a page, as soon as the console has started. */
+    void open(ClusterMember member, String page) {
+        awaitConsole(member);
         browser.open("about:blank");
         browser.open(member.clientUrl() + "/console/#/" + page);
     }

@@ -10,6 +10,7 @@ import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.PutOption;
 import java.io.File;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +26,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.openqa.selenium.Keys;
 
-/** The pages of the console in a browser. All tests share a cluster of three with a backup, and use a follower. */
-class ConsoleTest {
+/** The pages of the console. The tests share a browser and a cluster of three with a backup, and use a follower. */
+@Execution(ExecutionMode.SAME_THREAD)
+final class ConsoleTest {
     private static final int KEYS = 5_000;
     private static final int PUTS_PER_REQUEST = 100;
     private static final int SHA_256_BYTES = 32;
@@ -68,6 +72,7 @@ class ConsoleTest {
     void chooseAFollower() {
         cluster.startAll();
         cluster.awaitHealthy();
+        cluster.members().forEach(ConsolePages::awaitConsole);
         leader = cluster.awaitLeader();
         member = cluster.anyBut(leader);
     }
@@ -122,6 +127,29 @@ class ConsoleTest {
         browser.find("#leader", next.name());
         browser.find(".timeline", next.name());
         console.check();
+
+        cluster.anyBut(leader, member).kill();
+        browser.find(".verdict", "Majority lost");
+        browser.find(".ring", "1/3");
+        console.go("keys");
+        browser.find("[role=alert]", "This member has no leader");
+    }
+
+    @Test
+    void aFullDatabaseIsNotShownAsRoomOrTolerance() throws Exception {
+        console.open(member, "");
+        browser.find("[data-tile='Failures tolerated']", "writes go on");
+        var client = new PageClient(HttpClient.newHttpClient(), member.clientUrl(), "");
+        var alarm = "{alarm:NOSPACE,memberID:'" + Long.toUnsignedString(cluster.idOf(leader)) + "',action:";
+        client.v3("maintenance/alarm", alarm + "ACTIVATE}");
+        try {
+            browser.find("[data-tile='Space runs out']", leader.name() + " has raised the alarm NOSPACE");
+            browser.find("[data-tile='Failures tolerated']", "Writes do not work now");
+            browser.find(part(leader), "No space");
+        } finally {
+            client.v3("maintenance/alarm", alarm + "DEACTIVATE}");
+        }
+        browser.find("[data-tile='Failures tolerated']", "writes go on");
     }
 
     @Test
@@ -166,10 +194,7 @@ class ConsoleTest {
 
         browser.click(part(leader) + " a", "Platform");
         browser.find("tbody tr", "org.kvorum.raft");
-        browser.click("button", "Switch engine");
-        browser.run("return document.querySelector('dialog select').value = 'xodus'");
-        console.confirm();
-        browser.find("#engine", "xodus");
+        switchEngine("xodus");
         browser.click(".choices a", member.name());
         browser.find("#engine", "bbolt");
 
@@ -178,6 +203,31 @@ class ConsoleTest {
         browser.find("[data-setting=max-txn-ops]", "Default: 128");
         assertThat(browser.text("[data-setting=max-txn-ops] dt")).contains("Changed", "transaction");
         assertThat(browser.text("main")).doesNotContain("--snapshot-count");
+    }
+
+    @Test
+    void aSwitchOfTheEngineShowsItsProgress() throws Exception {
+        console.open(member, "platform");
+        var engine = browser.find("#engine", "").getText();
+        browser.run("""
+                new MutationObserver(() => window.seen ||= /To \\w+: \\d+ %/.test(document.body.textContent))
+                    .observe(document.body, {subtree: true, childList: true, characterData: true});
+                return window.seen = false
+                """);
+        // A switch waits for the running commit. The page asks once a second, and may miss it all the same.
+        while (browser.run("return seen").equals(false)) {
+            member.process().setFailPoint("beforeCommit", "1*sleep(3000)");
+            put("/switch", "");
+            switchEngine("memory");
+            switchEngine(engine);
+        }
+    }
+
+    private static void switchEngine(String name) {
+        browser.click("button", "Switch engine");
+        browser.run("return document.querySelector('dialog select').value = arguments[0]", name);
+        console.confirm();
+        browser.find("#engine", name);
     }
 
     @Test
@@ -242,6 +292,55 @@ class ConsoleTest {
     }
 
     @Test
+    void onlyTheValueThatIsShownIsDeleted() throws Exception {
+        put("/delete/first", "one");
+        put("/delete/second", "two");
+        console.open(member, "keys?key=/delete/first");
+        console.findValue("one");
+        console.go("keys?key=/delete/second");
+        console.findValue("two");
+        browser.click("button", "Delete");
+        browser.find("dialog", "/delete/second");
+        browser.back();
+        browser.await("!document.querySelector('dialog')");
+        console.findValue("one");
+
+        browser.click("button", "Delete");
+        put("/delete/first", "newer");
+        browser.click("dialog button.main", "");
+        browser.find("dialog [role=alert]", "was not deleted");
+        assertThat(value("/delete/first")).containsExactly("newer");
+        browser.click("dialog button", "Cancel");
+        console.findValue("newer");
+        browser.click("button", "Delete");
+        console.confirm();
+        assertThat(value("/delete/first")).isEmpty();
+        assertThat(value("/delete/second")).containsExactly("two");
+    }
+
+    /** A browser has only six connections to a server, for all its tabs. */
+    @Test
+    void aHiddenTabEndsItsWatchAndMissesNoChange() throws Exception {
+        console.open(member, "watch?prefix=/hidden/");
+        browser.find(".empty", "Waiting for changes");
+        awaitWatchers(1);
+        browser.setHidden(true);
+        awaitWatchers(0);
+        put("/hidden/meanwhile", "");
+        browser.setHidden(false);
+        browser.find("tbody tr", "/hidden/meanwhile");
+    }
+
+    private void awaitWatchers(int count) {
+        var line = "etcd_debugging_mvcc_watcher_total " + count;
+        KvorumCluster.await(line, () -> ConsolePages.request(member, "/metrics")
+                .body()
+                .lines()
+                .filter(line::equals)
+                .findFirst());
+    }
+
+    @Test
     void objectsOfKubernetesAreReadableAndSecretsHidden() throws Exception {
         var password = Base64.getEncoder().encodeToString("hunter2".getBytes(UTF_8));
         console.open(member, "watch?prefix=/registry/");
@@ -274,6 +373,15 @@ class ConsoleTest {
         browser.click(".tabs button", "History");
         browser.find(".secret", "contain a secret");
         assertThat(browser.text("main")).doesNotContain("hunter2");
+
+        long lease = get(member.client().getLeaseClient().grant(900)).getID();
+        try {
+            get(member.client().getElectionClient().campaign(bytes("/jobs/secrets"), lease, bytes("hunter2")));
+            console.go("locks");
+            browser.find("tbody tr", "Secret (hidden)");
+        } finally {
+            get(member.client().getLeaseClient().revoke(lease));
+        }
     }
 
     private static ByteSequence kubernetes(String kind, String name, String fields) {
@@ -308,17 +416,23 @@ class ConsoleTest {
     @Test
     void aPrefixIsUndoneAfterAPreview() throws Exception {
         put("/undo/lost", "1");
+        put("/undo/raced", "1");
         long before = put("/undo/changed", "2");
         get(member.client().getKVClient().delete(bytes("/undo/lost")));
         put("/undo/changed", "3");
+        put("/undo/raced", "2");
         console.open(member, "backups?prefix=/undo/&revision=" + before);
         browser.find("tbody tr", "Backup");
         browser.click("button", "Preview");
-        browser.find("#plan", "1 to restore, 1 to revert, 0 to delete");
+        browser.find("#plan", "1 to restore, 2 to revert, 0 to delete");
         assertThat(value("/undo/lost")).isEmpty();
         console.check();
-        browser.click("button", "Undo 2 keys");
+        long last = put("/undo/raced", "3");
+        browser.click("button", "Undo 3 keys");
         console.confirm();
+        browser.find(".notice", "/undo/raced has stayed");
+        browser.find(".notice", "To take this back, undo to revision " + last);
+        assertThat(value("/undo/raced")).containsExactly("3");
         assertThat(value("/undo/lost")).containsExactly("1");
         assertThat(value("/undo/changed")).containsExactly("2");
     }

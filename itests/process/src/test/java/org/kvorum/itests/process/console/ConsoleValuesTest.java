@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
@@ -38,8 +37,7 @@ final class ConsoleValuesTest {
         started.add(browser);
         cluster = KvorumCluster.start(directory, 1);
         started.add(cluster);
-        KvorumCluster.await("the console", () -> Optional.of(ConsolePages.request(cluster.member(0), "/console/"))
-                .filter(page -> page.statusCode() == 200));
+        ConsolePages.awaitConsole(cluster.member(0));
         browser.open(cluster.member(0).clientUrl() + "/console/");
         // The page only gives the import map and the security policy; ConsoleTest judges what it logs.
         browser.run("document.body.replaceChildren(); return true");
@@ -56,7 +54,7 @@ final class ConsoleValuesTest {
     @TestFactory
     List<DynamicNode> scripts() throws IOException {
         var suites = new ArrayList<DynamicNode>();
-        for (var module : List.of("value", "kubernetes", "difference", "editor")) {
+        for (var module : List.of("value", "kubernetes", "difference", "editor", "transfer")) {
             var script = read("harness.js") + read(module + ".test.js") + "return Object.keys(window.tests[suite]);";
             var names = (List<?>) browser.run(script, module, read("kubernetes.jsonl"));
             assertThat(names).isNotEmpty();
