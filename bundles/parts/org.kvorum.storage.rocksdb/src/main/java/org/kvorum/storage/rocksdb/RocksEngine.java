@@ -28,6 +28,7 @@ public final class RocksEngine implements StorageEngine {
     public Store open(StoreOptions options) {
         NativeLibrary.load();
         StoreDirectory.claim(options.directory(), ENGINE, FORMAT);
-        return RocksStore.open(options, RocksStore.FreeSpace.OF_DISK);
+        // A FileStore would need a mount point, which some containers do not show.
+        return RocksStore.open(options, options.directory().toFile()::getUsableSpace);
     }
 }

@@ -3,10 +3,9 @@ package org.kvorum.storage.rocksdb;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
@@ -27,7 +26,7 @@ final class RocksStore implements Store {
 
     private final Database database;
     private final BatchCount batches;
-    private final FreeSpace space;
+    private final LongSupplier freeBytes;
     private final Gate gate;
     private final WriteOptions writing;
     private final Set<RocksView> views = ConcurrentHashMap.newKeySet();
@@ -35,27 +34,21 @@ final class RocksStore implements Store {
     /** Used by the writer only. */
     private @Nullable FullCompaction compaction;
 
-    /** Tells how many bytes the disk of a directory has left. */
-    interface FreeSpace {
-        FreeSpace OF_DISK = directory -> Files.getFileStore(directory).getUsableSpace();
-
-        long bytes(Path directory) throws IOException;
-    }
-
-    private RocksStore(Database database, BatchCount batches, boolean fsync, FreeSpace space) {
-        this.space = space;
+    private RocksStore(Database database, BatchCount batches, boolean fsync, LongSupplier freeBytes) {
+        this.freeBytes = freeBytes;
         this.database = database;
         this.batches = batches;
         this.gate = new Gate(database.directory());
         this.writing = new WriteOptions().setSync(fsync);
     }
 
-    static RocksStore open(StoreOptions options, FreeSpace space) {
+    /** @param freeBytes tells the space that is left on the disk of the store */
+    static RocksStore open(StoreOptions options, LongSupplier freeBytes) {
         try {
             long expected = BatchCount.expected(options.directory());
             var database = new Database(options, expected == 0);
             try {
-                return new RocksStore(database, new BatchCount(database, expected), options.fsync(), space);
+                return new RocksStore(database, new BatchCount(database, expected), options.fsync(), freeBytes);
             } catch (RocksDBException | IOException | RuntimeException e) {
                 try (database) {
                     throw e;
@@ -145,9 +138,9 @@ final class RocksStore implements Store {
         return Math.min(ROOM_BYTES, 2 * diskBytes());
     }
 
-    private FullCompaction startCompaction() throws IOException {
+    private FullCompaction startCompaction() {
         long needed = roomBytes();
-        long free = space.bytes(database.directory());
+        long free = freeBytes.getAsLong();
         if (free < needed) {
             throw new StorageException("the store " + database.directory() + " was not defragmented: that needs "
                     + needed + " bytes of free disk space, and there are " + free
@@ -164,7 +157,7 @@ final class RocksStore implements Store {
                 return new Scrubbed(0, Bytes.EMPTY);
             }
             // After a flush, no record depends on the write-ahead log, which is not verified.
-            if (from.isEmpty() && roomBytes() <= space.bytes(database.directory())) {
+            if (from.isEmpty() && roomBytes() <= freeBytes.getAsLong()) {
                 database.flush();
             }
             return new FileScrub(database).step(from, bytesMax);

@@ -159,7 +159,7 @@ final class RocksEngineTest extends StorageEngineContract {
     void aFullDiskGetsNoOptionalFiles() {
         open().close();
         var free = new AtomicLong(100_000);
-        try (var store = RocksStore.open(new StoreOptions(directory, 32 << 20, false), place -> free.get())) {
+        try (var store = RocksStore.open(new StoreOptions(directory, 32 << 20, false), free::get)) {
             write(store, 100, RocksEngineTest::noise);
             assertThatThrownBy(store::reclaim).hasMessageContaining("was not defragmented");
             store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE);
