@@ -10,7 +10,10 @@ const ADVICE = [
   [/authentication failed/, 'The user or the password is wrong.'],
   [/permission denied/, 'Your user may not do this. An administrator can give it a role that allows it.'],
   [/no leader/, 'The cluster has no leader. The overview says why.'],
-  [/timed out|deadline exceeded/, 'The cluster has not answered in time. If this was a change, look whether it was made.'],
+  [
+    /timed out|deadline exceeded/,
+    'The cluster has not answered in time. If this was a change, look whether it was made.',
+  ],
   [/lease not found/, 'This lease has ended.'],
   [/has been compacted/, 'This revision is compacted, so its values are gone.'],
   [/future revision/, 'This revision does not exist yet.'],

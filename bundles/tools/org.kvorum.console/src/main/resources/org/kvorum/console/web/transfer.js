@@ -25,14 +25,15 @@ export async function exportKeys(prefix, signal) {
 export function pairsOf(text) {
   const pairs = new Map();
   for (const [index, line] of text.split('\n').entries()) {
-    const pair = line.trim() && pairOf(line);
-    if (pair === null || pairs.has(pair.key)) {
+    if (!line.trim()) {
+      continue;
+    }
+    const pair = pairOf(line);
+    if (!pair || pairs.has(pair.key)) {
       const problem = pair ? `repeats the key ${nameOf(pair.key)}` : 'is not a "key" and a "value" in base64';
       throw new Error(`Line ${index + 1} ${problem}. Nothing was written.`);
     }
-    if (pair) {
-      pairs.set(pair.key, pair);
-    }
+    pairs.set(pair.key, pair);
   }
   return [...pairs.values()];
 }

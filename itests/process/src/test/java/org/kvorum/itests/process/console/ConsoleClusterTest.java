@@ -69,9 +69,7 @@ final class ConsoleClusterTest {
         cluster.awaitHealthy();
         ids = cluster.ids();
         // The console starts after its member, and then answers the others.
-        for (var member : cluster.members()) {
-            await("the console", () -> Optional.of(at(member).read("session")).filter(got -> got.statusCode() == 200));
-        }
+        cluster.members().forEach(ConsolePages::awaitConsole);
     }
 
     @AfterAll
