@@ -23,6 +23,8 @@ public enum Fault {
     BLACKOUT,
     /** The power fails just before a sync of the log or of the database. */
     POWER_AT_SYNC,
+    /** The process is killed just before a sync and starts again at once; then the power fails at an early sync. */
+    KILL_AT_SYNC,
     /** One member, or all, are stopped in an orderly way and started again. */
     RESTART,
     /** The process is paused for a while. */

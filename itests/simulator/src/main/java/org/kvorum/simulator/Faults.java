@@ -169,6 +169,17 @@ final class Faults {
         });
     }
 
+    private void killAtSync(Machine machine, FaultyDisk.Files files) {
+        machine.disk()
+                .killAtSync(
+                        files,
+                        dice.below(4),
+                        () -> later(dice.millis(1, 60), () -> {
+                            world.start(machine);
+                            machine.disk().cutPowerAtSync(files, dice.chance(0.7) ? 0 : dice.below(8));
+                        }));
+    }
+
     private void strike(Fault fault, Machine machine) {
         switch (fault) {
             case LOSS -> {
@@ -211,6 +222,7 @@ final class Faults {
                 }
             }
             case POWER_AT_SYNC -> machine.disk().cutPowerAtSync(anyFiles(), dice.below(4));
+            case KILL_AT_SYNC -> killAtSync(machine, anyFiles());
             case RESTART -> (dice.chance(0.15) ? world.machines() : List.of(machine)).forEach(world::stop);
             case STALLED_LOOP ->
                 stall(machine, anyLoop(machine), dice.chance(0.15) ? dice.millis(6000, 15_000) : aWhile());

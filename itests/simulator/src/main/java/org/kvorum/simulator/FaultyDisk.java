@@ -45,6 +45,7 @@ final class FaultyDisk {
     private double failures;
     private Files lastSynced = Files.ALL;
     private int syncsLeft = -1;
+    private Runnable atLastSync = () -> {};
     private boolean full;
     private boolean failed;
 
@@ -112,9 +113,22 @@ final class FaultyDisk {
         trace.add(() -> name + " loses power after " + after + " more syncs of " + files);
         lastSynced = files;
         syncsLeft = after;
+        atLastSync = disk::cutPower;
     }
 
-    /** Cancels a power failure that has not happened yet. */
+    /** Kills the process just before a sync, after this number of other syncs of these files, and reports that. */
+    void killAtSync(Files files, int after, Runnable killed) {
+        trace.add(() -> name + " is killed after " + after + " more syncs of " + files);
+        lastSynced = files;
+        syncsLeft = after;
+        atLastSync = () -> {
+            trace.count("kills before a sync");
+            disk.killProcess();
+            killed.run();
+        };
+    }
+
+    /** Cancels a power failure or a kill that has not happened yet. */
     void keepPower() {
         syncsLeft = -1;
         disk.cutPowerAfter(Long.MAX_VALUE);
@@ -132,8 +146,9 @@ final class FaultyDisk {
         if (step.isChanging() && step != DiskStep.WRITE) {
             trace.add(() -> name + " disk " + step + " " + path);
         }
-        if (step == DiskStep.SYNC && 0 <= syncsLeft && lastSynced.contain(path) && syncsLeft-- == 0) {
-            disk.cutPower();
+        boolean syncs = step == DiskStep.SYNC || step == DiskStep.SYNC_DIRECTORY;
+        if (syncs && 0 <= syncsLeft && lastSynced.contain(path) && syncsLeft-- == 0) {
+            atLastSync.run();
             return;
         }
         // A start, a stop and the reads of clients run on the loop of the clients, which must not wait.

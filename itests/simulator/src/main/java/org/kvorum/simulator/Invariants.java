@@ -41,7 +41,7 @@ final class Invariants {
 
     void check(Machine machine) {
         var member = machine.process();
-        if (member.isEmpty() || machine.environment().disk().isPowerOff()) {
+        if (member.isEmpty() || machine.environment().disk().isHalted()) {
             return;
         }
         if (machine.knowsDamage() && !machine.mayFail()) {

@@ -223,7 +223,7 @@ final class Machine {
      * with wrong data.
      */
     boolean mayFail() {
-        return damaged || disk.hasFailed() || environment.disk().isPowerOff();
+        return damaged || disk.hasFailed() || environment.disk().isHalted();
     }
 
     // ------------------------------------------------------------ life
@@ -287,14 +287,10 @@ final class Machine {
 
     /** Ends a process whose start has failed; returns the reason if there is no injected fault. */
     private Optional<String> refused(Throwable reason, Map<Path, Bytes> before) {
-        boolean powerless = environment.disk().isPowerOff();
-        if (powerless) {
-            crash();
-        } else {
-            kill();
-        }
+        boolean halted = environment.disk().isHalted();
+        end();
         trace.add(() -> name + " does not start: " + reason.getMessage());
-        if (powerless || disk.hasFailed()) {
+        if (halted || disk.hasFailed()) {
             return Optional.empty();
         }
         if (!(reason instanceof StartException || reason instanceof StorageException)
@@ -331,8 +327,8 @@ final class Machine {
      * Cleans up after a member that has ended, or restarts it for its repair; returns the cause if it was unexpected.
      */
     Optional<String> bury() {
-        if (environment.disk().isPowerOff()) {
-            crash();
+        if (environment.disk().isHalted()) {
+            end();
             return Optional.empty();
         }
         var reason = refusal;
@@ -375,7 +371,16 @@ final class Machine {
         return String.valueOf(cause.getMessage()).contains("removed from the cluster");
     }
 
-    /** Kills the process; the disk keeps all written data. */
+    /** Ends the process; unsynced data is lost only if the power has failed. */
+    private void end() {
+        if (environment.disk().isPowerOff()) {
+            crash();
+        } else {
+            kill();
+        }
+    }
+
+    /** Kills the process. What it has not synced stays readable, and a later power failure can still lose it. */
     void kill() {
         trace.add(() -> name + " is dead");
         started = null;

@@ -5,6 +5,7 @@ import static org.kvorum.simulator.Fault.BLACKOUT;
 import static org.kvorum.simulator.Fault.DELAY;
 import static org.kvorum.simulator.Fault.ENGINE_SWITCH;
 import static org.kvorum.simulator.Fault.KILL;
+import static org.kvorum.simulator.Fault.KILL_AT_SYNC;
 import static org.kvorum.simulator.Fault.LONG_READER;
 import static org.kvorum.simulator.Fault.PARTITION;
 import static org.kvorum.simulator.Fault.POWER;
@@ -644,6 +645,22 @@ enum Mutant implements Sabotage {
                     }
                     return method.equals("sync") && pagesLast.get() ? null : call.with(arguments);
                 });
+            });
+        }
+    },
+
+    /** A start takes what it reads from the page cache as durable. */
+    START_TRUSTS_THE_PAGE_CACHE(faults(KILL_AT_SYNC).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return disk(parts, (method, arguments, call) -> {
+                var result = call.with(arguments);
+                return method.equals("openForReading") && result instanceof DiskFile file
+                        ? wrap(
+                                DiskFile.class,
+                                file,
+                                (inner, given, real) -> inner.equals("sync") ? null : real.with(given))
+                        : result;
             });
         }
     },

@@ -2,7 +2,6 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,10 +89,8 @@ public final class Bootstrap {
         try {
             created.createDirectories(options.snapDirectory());
             created.createDirectories(options.ownDirectory());
-            if (options.fsync()) {
-                syncDirectories();
-            }
             var lock = lock();
+            ExistingFiles.sync(disk, options);
             var choice = new EngineChoice(parts, options);
             engine = choice.engine();
             return parts.wals().exists(disk, options.wal())
@@ -118,24 +115,6 @@ public final class Bootstrap {
     private StartException refusal(IOException cause) {
         return new StartException(
                 "cannot open --data-dir " + options.dataDirectory() + ": " + FileFailure.text(cause), cause);
-    }
-
-    /**
-     * Syncs the parent directories too. Otherwise a power failure could remove the new directory, with the synced log
-     * and the member's votes in it.
-     */
-    private void syncDirectories() throws IOException {
-        disk.syncDirectory(options.memberDirectory());
-        disk.syncDirectory(options.dataDirectory());
-        var parent = options.dataDirectory().toAbsolutePath().getParent();
-        if (parent != null) {
-            try {
-                disk.syncDirectory(parent);
-            } catch (AccessDeniedException e) {
-                // Without access to the parent we cannot have created the directory in it: nothing to sync.
-                return;
-            }
-        }
     }
 
     private AutoCloseable lock() throws IOException {

@@ -56,6 +56,12 @@ public final class StoppedMember implements AutoCloseable {
         if (disk.exists(lockFile(options))) {
             resources.track(disk.lock(lockFile(options)));
         }
+        try {
+            ExistingFiles.sync(disk, options);
+        } catch (IOException e) {
+            resources.closeAll();
+            throw e;
+        }
     }
 
     /**

@@ -167,10 +167,6 @@ public final class EngineStores {
             takeOver(kept);
             return;
         }
-        if (isOfEtcd()) {
-            // The process may have been killed between the rename and the sync of takeOver.
-            disk.syncDirectory(directoryOfEtcd());
-        }
         for (var name : filledNewestFirst()) {
             if (!name.equals(kept)) {
                 deleteTree(parent.resolve(name));

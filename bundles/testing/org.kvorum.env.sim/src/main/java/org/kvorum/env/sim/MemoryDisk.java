@@ -45,6 +45,7 @@ public final class MemoryDisk implements Disk {
     private long changesLeft = Long.MAX_VALUE;
     private int powerCycle;
     private boolean powerOff;
+    private boolean killed;
 
     /** Creates an empty disk. */
     public MemoryDisk() {}
@@ -97,6 +98,14 @@ public final class MemoryDisk implements Disk {
     /** Simulates a power failure at once. Called from the hook, it prevents the step. */
     public synchronized void cutPower() {
         powerOff = true;
+    }
+
+    /**
+     * Simulates {@code kill -9} at once. Called from the hook, it prevents the step. All later steps throw
+     * {@link PowerFailure} until {@link SimEnvironment#kill} is called. Unsynced data stays readable, and unsynced.
+     */
+    public synchronized void killProcess() {
+        killed = true;
     }
 
     /**
@@ -173,6 +182,11 @@ public final class MemoryDisk implements Disk {
         return powerOff;
     }
 
+    /** Returns whether the process can take no more steps, because the power has failed or it was killed. */
+    public synchronized boolean isHalted() {
+        return powerOff || killed;
+    }
+
     /**
      * Simulates a power failure and a restart: unsynced data is lost or torn, locks are released, and open files become
      * unusable.
@@ -180,6 +194,7 @@ public final class MemoryDisk implements Disk {
     public synchronized void crash(RandomGenerator random) {
         powerCycle++;
         powerOff = false;
+        killed = false;
         changesLeft = Long.MAX_VALUE;
         locked.clear();
         int survivors = journal.isEmpty() ? 0 : random.nextInt(journal.size() + 1);
@@ -194,6 +209,7 @@ public final class MemoryDisk implements Disk {
      * Simulates the end of the process that uses the disk: locks are released and files closed; all written data stays.
      */
     synchronized void forgetProcess() {
+        killed = false;
         powerCycle++;
         locked.clear();
         var files = new TreeMap<Path, SectorFile>();
@@ -364,12 +380,13 @@ public final class MemoryDisk implements Disk {
     }
 
     private void step(DiskStep step, Path path) throws IOException {
-        if (powerOff || (step.isChanging() && changesLeft-- <= 0)) {
+        if (!isHalted() && step.isChanging() && changesLeft-- <= 0) {
             powerOff = true;
-            throw new PowerFailure();
         }
-        hook.before(step, path);
-        if (powerOff) {
+        if (!isHalted()) {
+            hook.before(step, path);
+        }
+        if (isHalted()) {
             throw new PowerFailure();
         }
     }

@@ -4,8 +4,8 @@ package org.kvorum.env.sim;
 import java.io.Serial;
 
 /**
- * The power failed while a disk was in use. Not an {@link java.io.IOException}, because no code may handle it and
- * continue.
+ * The power failed, or the process was killed, while a disk was in use. Not an {@link java.io.IOException}, because no
+ * code may handle it and continue.
  */
 public final class PowerFailure extends RuntimeException {
     @Serial
