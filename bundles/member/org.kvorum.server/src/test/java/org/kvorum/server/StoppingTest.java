@@ -164,15 +164,17 @@ final class StoppingTest {
     /** The election timeout is too long for any other way to a new leader. */
     @Test
     void aLeaderHandsOverBeforeItStopsServingAndTheTermGrowsByOne() throws Exception {
+        // Three initial members would wait for this timeout before their first election; one does not.
         try (var cluster =
-                new LocalCluster(directory).with("election-timeout", "30000").found("a", "b", "c")) {
+                new LocalCluster(directory).with("election-timeout", "30000").found("a")) {
             var leader = cluster.leader();
+            for (var name : List.of("b", "c")) {
+                LocalCluster.get(leader.cluster().addMember(List.of(cluster.url(name)), true, Caller.process()));
+                LocalCluster.promote(leader, cluster.join(name).memberId());
+            }
             long term = leader.term();
-            var name = Stream.of("a", "b", "c")
-                    .filter(each -> cluster.member(each).isLeader())
-                    .findFirst();
 
-            cluster.node(name.orElseThrow()).handOver().run();
+            cluster.node("a").handOver().run();
 
             assertThat(leader.leader()).isNotIn(0L, leader.memberId());
             assertThat(leader.term()).isEqualTo(term + 1);
