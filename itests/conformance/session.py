@@ -23,6 +23,12 @@ ALWAYS = [
 IGNORED_HEADERS = {"date", "content-length", "transfer-encoding"}
 
 
+def timing_dependent(case):
+    """Marks a case that sleeps or races with a timer, so that a busy machine can change its transcript."""
+    case.timing_dependent = True
+    return case
+
+
 class Group:
     """Cases that run one after the other on a new server."""
 
@@ -41,7 +47,13 @@ class Background:
         self.path = os.path.join(session.directory, f"out{session.next_file()}")
         self.output = open(self.path, "wb")
         self.process = subprocess.Popen(
-            argv, stdin=subprocess.PIPE, stdout=self.output, stderr=subprocess.STDOUT, env=session.environment
+            argv,
+            stdin=subprocess.PIPE,
+            stdout=self.output,
+            stderr=subprocess.STDOUT,
+            env=session.environment,
+            # A build in the background of a script ignores SIGINT, and the client would inherit that.
+            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
         self.say(stdin)
 

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 import time
 
-from session import Group
+from session import Group, timing_dependent
 
 
+@timing_dependent
 def granting(s):
     s.ctl("lease list")
     lease = s.lease(100)
@@ -49,17 +50,19 @@ def revoking_without_keys(s):
     s.ctl(f"lease revoke {lease} -w json")
 
 
+@timing_dependent
 def expiring(s):
     lease = s.lease(2)
     s.ctl(f"put short 1 --lease={lease}")
     s.ctl(f"put shorter 2 --lease={lease}")
     watch = s.background("watch short --prefix")
-    watch.until("shorter\n.*shorter\n", 10)
+    watch.until("DELETE\nshorter\n", 10)
     watch.finish()
     s.ctl("get short --prefix -w json")
     s.ctl(f"lease timetolive {lease}")
 
 
+@timing_dependent
 def keeping(s):
     lease = s.lease(2)
     s.ctl(f"put kept 1 --lease={lease}")

@@ -3,9 +3,10 @@ import re
 import signal
 import time
 
-from session import Group
+from session import Group, timing_dependent
 
 
+@timing_dependent
 def locking(s):
     first = s.background("lock m1", until="m1/")
     s.ctl("get m1 --prefix --sort-by=create")
@@ -19,6 +20,7 @@ def locking(s):
     s.ctl("get m1 --prefix --keys-only")
 
 
+@timing_dependent
 def handing_over_when_the_holders_lease_ends(s):
     holder = s.background("lock m2 --ttl=60", until="m2/")
     waiter = s.background("lock m2 --ttl=60")
@@ -27,7 +29,7 @@ def handing_over_when_the_holders_lease_ends(s):
     lease = re.search("m2/([0-9a-f]+)", holder.text())
     s.ctl(f"lease revoke {lease.group(1) if lease else '0'}")
     waiter.until("m2/")
-    holder.finish(None)
+    holder.finish(None, 3)
     waiter.finish()
 
 
@@ -38,6 +40,7 @@ def locking_for_a_command(s):
     s.ctl("get m3 --prefix")
 
 
+@timing_dependent
 def electing(s):
     leader = s.background("elect e1 one", until="one")
     listener = s.background("elect -l e1", until="one")

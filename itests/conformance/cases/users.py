@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Users, roles, permissions and logins."""
 
-from session import Group
+from session import Group, timing_dependent
 
 ROOT = "--user root:r"
 ALICE = "--user alice:a"
@@ -224,6 +224,7 @@ def leases(s):
         """)
 
 
+@timing_dependent
 def watches(s):
     for line in (
         "watch a1",

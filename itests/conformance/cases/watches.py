@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 import time
 
-from session import Group
+from session import Group, timing_dependent
 
 
+@timing_dependent
 def live(s):
     key = s.background("watch a")
     prefix = s.background("watch p/ --prefix -w json")
@@ -31,6 +32,7 @@ def live(s):
         watch.finish()
 
 
+@timing_dependent
 def old(s):
     for words in (
         "a --rev=1",
@@ -41,11 +43,12 @@ def old(s):
         "a --rev=8 --prev-kv -w json",
     ):
         watch = s.background(f"watch {words}")
-        watch.until("4\n|q\n|last|zz|c==|NA==", 3)
+        watch.until("4\n|q\n|last|zz|cg==|NA==|DELETE", 3)
         time.sleep(0.3)
         watch.finish()
 
 
+@timing_dependent
 def future(s):
     now = s.revision()
     watch = s.background(f"watch f --rev={now + 3}")
@@ -61,6 +64,7 @@ def of_a_range_that_is_empty(s):
     s.background("watch z z").finish(None, 3)
 
 
+@timing_dependent
 def interactive(s):
     watch = s.background("watch -i", stdin="watch i\n")
     time.sleep(1)
@@ -82,6 +86,7 @@ def interactive(s):
     watch.finish()
 
 
+@timing_dependent
 def running_a_command(s):
     watch = s.background("watch x -- sh -c 'env | grep ^ETCD_WATCH | sort'")
     time.sleep(1)
@@ -92,6 +97,7 @@ def running_a_command(s):
     watch.finish()
 
 
+@timing_dependent
 def leases_that_end(s):
     lease = s.lease(100)
     s.ctl(f"put leased/1 a --lease={lease}")
@@ -99,11 +105,12 @@ def leases_that_end(s):
     watch = s.background("watch leased --prefix --prev-kv -w json")
     time.sleep(1)
     s.ctl(f"lease revoke {lease}")
-    watch.until("leased.*2")
+    watch.until("bGVhc2VkLzI=")
     time.sleep(0.5)
     watch.finish()
 
 
+@timing_dependent
 def compacted(s):
     now = s.revision()
     s.ctl(f"compaction {now - 2}")
