@@ -120,6 +120,8 @@
       minutes.
     -->
     <test.parallel>false</test.parallel>
+    <!-- The list of the tests that are left out; empty with -Pfull. -Dtest runs a test even if it is listed. -->
+    <test.leftOut>${kvorum.root}/itests/full-only.txt</test.leftOut>
     <!-- The timeout ends a test that hangs, and is far beyond what a busy machine needs; tests need no other limit. -->
     <test.settings>
       junit.jupiter.execution.timeout.default = 10 m
@@ -741,6 +743,9 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler}</argLine>
+            <excludesFile>${test.leftOut}</excludesFile>
+            <!-- Nested classes: the default, which a file would replace. -->
+            <excludes>**/*$*</excludes>
             <properties>
               <configurationParameters>${test.settings}</configurationParameters>
             </properties>
@@ -754,6 +759,9 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler}</argLine>
+            <excludesFile>${test.leftOut}</excludesFile>
+            <!-- Nested classes: the default, which a file would replace. -->
+            <excludes>**/*$*</excludes>
             <properties>
               <configurationParameters>${test.settings}</configurationParameters>
             </properties>
@@ -935,6 +943,18 @@
   </build>
 
   <profiles>
+    <!-- Runs all tests, also those of itests/full-only.txt. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>env.CI</name>
+        </property>
+      </activation>
+      <properties>
+        <test.leftOut/>
+      </properties>
+    </profile>
     <!-- Skips what judges the code, never the tests. -->
     <profile>
       <id>quick</id>

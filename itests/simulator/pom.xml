@@ -16,6 +16,8 @@
 
   <properties>
     <test.parallel>true</test.parallel>
+    <!-- The simulation only computes, and long enough for the optimizing compiler. -->
+    <test.compiler>-XX:+UseParallelGC</test.compiler>
   </properties>
 
   <dependencies>

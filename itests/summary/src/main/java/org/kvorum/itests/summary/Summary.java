@@ -17,8 +17,8 @@ import org.w3c.dom.Element;
 import org.xml.sax.SAXException;
 
 /**
- * Prints the slowest test classes of a build, and the tests that it has skipped. Maven then prints the time of each
- * module.
+ * Prints the slowest test classes of a build, and the tests that it has skipped or left out. Maven then prints the time
+ * of each module.
  */
 public final class Summary {
     private static final int SLOWEST = 15;
@@ -36,7 +36,10 @@ public final class Summary {
 
     private Summary() {}
 
-    /** Takes the top folder of the project, and the time at which the build began. Older reports are left out. */
+    /**
+     * Takes the top directory of the project, the time at which the build began, and {@code left-out=FILE}, in which
+     * the file is empty with {@code -Pfull}. Ignores older reports.
+     */
     public static void main(String[] arguments) throws IOException, ParserConfigurationException, SAXException {
         var begun = Instant.parse(arguments[1]);
         List<Path> reports;
@@ -53,6 +56,20 @@ public final class Summary {
             summary.add(parser.parse(report.toFile()).getDocumentElement());
         }
         summary.print();
+        var leftOut = arguments[2].substring(arguments[2].indexOf('=') + 1);
+        if (!leftOut.isEmpty()) {
+            printLeftOut(Path.of(leftOut));
+        }
+    }
+
+    private static void printLeftOut(Path list) throws IOException {
+        System.out.println("Left out, see " + list + "; ./mvnw -Pfull verify runs them:");
+        Files.readAllLines(list).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.replace("org.kvorum.", "").replaceFirst("#.*", " (in part)"))
+                .distinct()
+                .sorted()
+                .forEach(name -> System.out.println("  " + name));
     }
 
     private void add(Element suite) {
