@@ -43,7 +43,8 @@ public record Chunk(Anchor previous, List<LogRecord> records) {
                 plainBytes,
                 stored.length,
                 digest(stored),
-                keys.encrypts());
+                keys.encrypts(),
+                keys.fingerprint());
         catalog.put(name.in(timeline), out -> out.write(stored));
         return name;
     }

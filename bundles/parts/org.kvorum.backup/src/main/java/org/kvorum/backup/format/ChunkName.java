@@ -14,6 +14,7 @@ import org.kvorum.api.backup.Position;
  * @param plainBytes its size before compression
  * @param sizeBytes the size of the object
  * @param digest the first half of the SHA-256 of the object, in hex
+ * @param recipients the {@link Keys#fingerprint} with which it was written
  */
 public record ChunkName(
         long first,
@@ -23,8 +24,21 @@ public record ChunkName(
         int plainBytes,
         long sizeBytes,
         String digest,
-        boolean encrypted) {
+        boolean encrypted,
+        String recipients) {
     private static final String ENDING = ".log.zst";
+
+    public ChunkName(
+            long first,
+            Anchor last,
+            Position end,
+            long writer,
+            int plainBytes,
+            long sizeBytes,
+            String digest,
+            boolean encrypted) {
+        this(first, last, end, writer, plainBytes, sizeBytes, digest, encrypted, "");
+    }
 
     static Optional<ChunkName> parse(String name) {
         return Names.parse(name, ENDING, 10, field -> {
@@ -37,7 +51,8 @@ public record ChunkName(
                     Integer.parseInt(field.get(7)),
                     Long.parseLong(field.get(8)),
                     field.get(9),
-                    Names.isEncrypted(name));
+                    Names.isEncrypted(name),
+                    Names.optional(field, 10));
         });
     }
 
@@ -54,6 +69,6 @@ public record ChunkName(
                 plainBytes,
                 sizeBytes,
                 digest);
-        return timeline.logFolder() + "/" + fields + Names.ending(ENDING, encrypted);
+        return timeline.logFolder() + "/" + fields + Names.optional(recipients) + Names.ending(ENDING, encrypted);
     }
 }

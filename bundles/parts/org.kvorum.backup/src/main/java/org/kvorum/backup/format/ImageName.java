@@ -14,10 +14,22 @@ import org.kvorum.api.backup.Position;
  * @param hash the HashKV of the member at that position, if it could be computed
  * @param plainBytes the size of the database file
  * @param writer the id of the member that has written it
+ * @param recipients the {@link Keys#fingerprint} with which it was written
  */
-public record ImageName(Position at, Instant made, OptionalInt hash, long plainBytes, long writer, boolean encrypted) {
+public record ImageName(
+        Position at,
+        Instant made,
+        OptionalInt hash,
+        long plainBytes,
+        long writer,
+        boolean encrypted,
+        String recipients) {
     static final String ENDING = ".db.zst";
     private static final String NO_HASH = "-";
+
+    public ImageName(Position at, Instant made, OptionalInt hash, long plainBytes, long writer, boolean encrypted) {
+        this(at, made, hash, plainBytes, writer, encrypted, "");
+    }
 
     static Optional<ImageName> parse(String name) {
         return Names.parse(
@@ -33,7 +45,8 @@ public record ImageName(Position at, Instant made, OptionalInt hash, long plainB
                                 : OptionalInt.of(Integer.parseUnsignedInt(field.get(4))),
                         Long.parseLong(field.get(5)),
                         Names.hex(field.get(6)),
-                        Names.isEncrypted(name)));
+                        Names.isEncrypted(name),
+                        Names.optional(field, 7)));
     }
 
     /** Returns the whole name of the object. */
@@ -46,6 +59,6 @@ public record ImageName(Position at, Instant made, OptionalInt hash, long plainB
                 hash.isPresent() ? Integer.toUnsignedString(hash.getAsInt()) : NO_HASH,
                 plainBytes,
                 Long.toHexString(writer));
-        return timeline.imageFolder() + "/" + fields + Names.ending(ENDING, encrypted);
+        return timeline.imageFolder() + "/" + fields + Names.optional(recipients) + Names.ending(ENDING, encrypted);
     }
 }

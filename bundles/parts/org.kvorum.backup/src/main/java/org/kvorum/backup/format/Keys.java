@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeSet;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
@@ -34,6 +37,12 @@ public record Keys(List<String> recipients, String identityFile, Disk disk) {
 
     public boolean encrypts() {
         return !recipients.isEmpty();
+    }
+
+    /** Returns eight hex digits that identify the set of recipients; empty if there are none. */
+    public String fingerprint() {
+        var text = String.join(",", new TreeSet<>(recipients)).getBytes(StandardCharsets.UTF_8);
+        return encrypts() ? HexFormat.of().formatHex(Packing.sha256().digest(text), 0, Integer.BYTES) : "";
     }
 
     /** Checks the form of all keys. */

@@ -51,7 +51,16 @@ final class Names {
         return name.endsWith(ENCRYPTED);
     }
 
-    /** Reads the fields of a name; empty for an object that is not ours. */
+    /** Returns the optional last field of a name with its separator; nothing if it is empty. */
+    static String optional(String field) {
+        return field.isEmpty() ? "" : "_" + field;
+    }
+
+    static String optional(List<String> fields, int index) {
+        return index < fields.size() ? fields.get(index) : "";
+    }
+
+    /** Reads the fields of a name, and an optional one after them; empty for an object that is not ours. */
     static <T> Optional<T> parse(String name, String plainEnding, int fields, Function<List<String>, T> reader) {
         var ending = ending(plainEnding, isEncrypted(name));
         if (!name.endsWith(ending)) {
@@ -59,7 +68,10 @@ final class Names {
         }
         var parts = List.of(name.substring(0, name.length() - ending.length()).split("_", -1));
         try {
-            return parts.size() == fields ? Optional.of(reader.apply(parts)) : Optional.empty();
+            return parts.size() == fields
+                            || (parts.size() == fields + 1 && !parts.get(fields).isEmpty())
+                    ? Optional.of(reader.apply(parts))
+                    : Optional.empty();
         } catch (IllegalArgumentException | DateTimeException notOurs) {
             return Optional.empty();
         }

@@ -15,10 +15,17 @@ import org.kvorum.api.backup.Timeline;
  *
  * @param begun its beginning, later than that of all timelines that its first writer has seen
  * @param parent the id of the timeline that it comes from; empty if none is known
+ * @param parentEnd the last log index of the parent's history in the target when this timeline began; -1 if unknown. If
+ *     that history has a later entry now, the two overlap
  */
-public record TimelineName(Instant begun, long random, Timeline.Origin origin, String parent, long clusterId) {
+public record TimelineName(
+        Instant begun, long random, Timeline.Origin origin, String parent, long clusterId, long parentEnd) {
     static final String FOLDER = "timelines";
     private static final String ENDING = ".txt";
+
+    public TimelineName(Instant begun, long random, Timeline.Origin origin, String parent, long clusterId) {
+        this(begun, random, origin, parent, clusterId, -1);
+    }
 
     static Optional<TimelineName> parse(String name) {
         return Names.parse(name, ENDING, 4, field -> {
@@ -29,7 +36,8 @@ public record TimelineName(Instant begun, long random, Timeline.Origin origin, S
                     Names.hex(id.substring(dash + 1)),
                     Timeline.Origin.valueOf(field.get(1).toUpperCase(Locale.ROOT)),
                     field.get(3),
-                    Names.hex(field.get(2)));
+                    Names.hex(field.get(2)),
+                    field.size() == 4 ? -1 : Long.parseLong(field.get(4)));
         });
     }
 
@@ -45,7 +53,7 @@ public record TimelineName(Instant begun, long random, Timeline.Origin origin, S
     /** Returns the whole name of the object. */
     public String object() {
         var fields = Names.join(id(), origin.name().toLowerCase(Locale.ROOT), Long.toHexString(clusterId), parent);
-        return FOLDER + "/" + fields + ENDING;
+        return FOLDER + "/" + fields + (parentEnd < 0 ? "" : "_" + parentEnd) + ENDING;
     }
 
     String logFolder() {
@@ -54,6 +62,11 @@ public record TimelineName(Instant begun, long random, Timeline.Origin origin, S
 
     String imageFolder() {
         return id() + "/images";
+    }
+
+    /** Returns the first timeline of this history: the oldest one that this one continues, or else itself. */
+    public TimelineName first(List<TimelineName> all) {
+        return lineage(all, each -> each.origin == Timeline.Origin.CONTINUED).get(0);
     }
 
     /**

@@ -104,7 +104,8 @@ final class Imager {
                 hash(state),
                 image.sizeBytes(),
                 context.member().memberId(),
-                context.keys().encrypts());
+                context.keys().encrypts(),
+                context.keys().fingerprint());
         long size = Images.write(catalog, name.in(timeline), image, context.keys());
         catalog.note(name.in(timeline) + StoredImage.sizeOf(size), "The size of the image, in bytes.");
         context.written().add((double) size, "image");
