@@ -120,7 +120,7 @@ def compacted(s):
     time.sleep(1)
     watch.finish()
     s.ctl("watch")
-    s.ctl("watch a b c")
+    s.background("watch a b c").finish(None, 2)
 
 
 def progress(s):
