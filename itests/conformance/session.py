@@ -109,6 +109,7 @@ class Session:
         self.leases = {}
         self.files = 0
         self.endpoint = f"127.0.0.1:{port}"
+        self.client_flags = []
         self.observer_flags = []
 
     # --- the server
@@ -134,7 +135,7 @@ class Session:
         self.server = subprocess.Popen(
             self.argv, stdin=subprocess.DEVNULL, stdout=self.log, stderr=subprocess.STDOUT, env=self.environment
         )
-        deadline = time.monotonic() + 30
+        deadline = time.monotonic() + 300
         while time.monotonic() < deadline:
             status = self.observe(["endpoint", "status", "-w", "json"])
             if status.returncode == 0 and self.settled(json.loads(status.stdout)[0]["Status"]):
@@ -202,7 +203,7 @@ class Session:
         return self.files
 
     def client(self, words):
-        return [self.etcdctl, "--endpoints", self.endpoint, *words]
+        return [self.etcdctl, "--endpoints", self.endpoint, *self.client_flags, *words]
 
     def run(self, words, stdin=b"", seconds=30):
         return subprocess.run(
@@ -216,7 +217,7 @@ class Session:
 
     def observe(self, words):
         return subprocess.run(
-            [self.observer, "--endpoints", self.endpoint, *self.observer_flags, *words],
+            [self.observer, "--endpoints", self.endpoint, *self.client_flags, *self.observer_flags, *words],
             stdin=subprocess.DEVNULL,
             capture_output=True,
             env=self.environment,

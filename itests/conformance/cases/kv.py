@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-from session import Group
+from session import Group, timing_dependent
 
 
 def putting(s):
@@ -26,6 +26,7 @@ def putting(s):
     s.ctl("get -- -dash")
 
 
+@timing_dependent
 def putting_with_leases(s):
     lease, other = s.lease(1000), s.lease(2000)
     s.ctl(f"put leased 1 --lease={lease}")

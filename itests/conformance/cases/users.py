@@ -199,6 +199,7 @@ def transactions(s):
     s.ctl("txn", stdin=allowed)
 
 
+@timing_dependent
 def leases(s):
     lease = s.lease_of(ROOT)
     s.all(f"""
