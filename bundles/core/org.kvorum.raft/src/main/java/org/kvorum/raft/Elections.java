@@ -8,6 +8,12 @@ final class Elections {
 
     private final Consensus consensus;
 
+    /**
+     * The elections since the last leader in which this member had a longer log than the candidate. Without pre-votes,
+     * each restarts the election timeout, so a declining member would never reach its longer one.
+     */
+    private int refusals;
+
     Elections(Consensus consensus) {
         this.consensus = consensus;
     }
@@ -24,8 +30,9 @@ final class Elections {
 
     /** Counts a tick without a leader, and campaigns after the election timeout. */
     void tick() {
-        if (consensus.timers().electionTick(consensus.declinesLeadership() ? DECLINING_TIMEOUTS : 1)
-                && isPromotable()) {
+        refusals = consensus.leader() == 0 ? refusals : 0;
+        boolean waits = consensus.declinesLeadership() && refusals < DECLINING_TIMEOUTS;
+        if (consensus.timers().electionTick(waits ? DECLINING_TIMEOUTS : 1) && isPromotable()) {
             consensus.timers().restartElection();
             campaign();
         }
@@ -93,6 +100,8 @@ final class Elections {
         if (granted && !request.preVote()) {
             consensus.timers().restartElection();
             consensus.voteFor(request.from());
+        } else if (free && !request.preVote()) {
+            refusals = Math.min(refusals + 1, DECLINING_TIMEOUTS);
         }
         return Outcome.ACCEPTED;
     }

@@ -89,7 +89,9 @@ final class Follower extends Role {
     public Outcome append(Message.Append message) {
         heard(message.from());
         var log = consensus.log();
+        log.requireNoConflict(message.previousIndex(), message.previousTerm());
         if (message.previousIndex() < log.committed()) {
+            message.entries().forEach(log::requireNoConflict);
             // An old message. All committed entries agree with the leader's log, so report those.
             answer(message.from(), log.committed());
         } else if (log.follow(message.previousIndex(), message.previousTerm(), message.entries(), message.commit())) {
@@ -147,6 +149,7 @@ final class Follower extends Role {
     private boolean restore(Snapshot snapshot) {
         var log = consensus.log();
         if (snapshot.index() <= log.committed()) {
+            log.requireNoConflict(snapshot.index(), snapshot.term());
             return false;
         }
         var membership = Memberships.of(snapshot.confState());

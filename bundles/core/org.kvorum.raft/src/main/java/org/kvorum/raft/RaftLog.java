@@ -155,6 +155,27 @@ final class RaftLog {
         unstable.add(entry);
     }
 
+    /** Throws {@link DivergedLogError} if the leader's entry has another term than a committed one. */
+    void requireNoConflict(long index, long term) {
+        if (index <= committed && hasTerm(index) && term(index) != term) {
+            throw new DivergedLogError(index);
+        }
+    }
+
+    /**
+     * Like {@link #requireNoConflict(long, long)}, but compares the data too: two histories may have the same terms.
+     */
+    void requireNoConflict(Entry entry) {
+        requireNoConflict(entry.index(), entry.term());
+        // Each initial member encodes the entries of the first term by itself.
+        if (entry.index() <= committed
+                && firstIndex() <= entry.index()
+                && 1 < entry.term()
+                && !entriesFrom(entry.index(), 0).get(0).data().equals(entry.data())) {
+            throw new DivergedLogError(entry.index());
+        }
+    }
+
     /** Adds new entries from the leader after {@code previousIndex}; returns whether the log contains that entry. */
     boolean follow(long previousIndex, long previousTerm, List<Entry> entries, long leaderCommit) {
         if (!matches(previousIndex, previousTerm)) {
