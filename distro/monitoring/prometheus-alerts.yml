@@ -73,6 +73,12 @@ groups:
         annotations:
           summary: Member {{ $labels.member }} needs one repair after the other.
           description: Its disk is probably bad. Replace it.
+      - alert: KvorumRepairBlocked
+        expr: max without (instance, pod) (kvorum_repair_member_state{state="blocked"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Member {{ $labels.member }} cannot repair itself.
+          description: Run kvorumctl doctor, which names the cause.
       - alert: KvorumRepairWaits
         expr: max without (instance, pod) (kvorum_repair_member_state{state=~"damaged|empty"}) == 1
         for: 5m

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -37,6 +40,11 @@ final class Damages {
     private final Map<String, Map<Path, Bytes>> copies = new HashMap<>();
     private final Map<Machine, Case> open = new LinkedHashMap<>();
     private final Map<Machine, Map<Path, Bytes>> misplaced = new LinkedHashMap<>();
+
+    /** The volumes that {@link #empty} has taken away intact. */
+    private final Map<Machine, Map<Path, Bytes>> detached = new LinkedHashMap<>();
+
+    private final Set<Machine> swapped = new LinkedHashSet<>();
     private final boolean unaided;
     private int emptied;
 
@@ -98,6 +106,7 @@ final class Damages {
         return open.size() < (unaided ? (world.machines().size() - 1) / 2 : 1)
                 && !open.containsKey(machine)
                 && misplaced.isEmpty()
+                && swapped.isEmpty()
                 && machine.member().isPresent()
                 && !machine.mayFail()
                 && (!unaided
@@ -126,11 +135,31 @@ final class Damages {
         emptied++;
         world.trace().add(() -> machine.name() + " loses all files");
         world.trace().count(open.containsKey(machine) ? "disks emptied during a repair" : "disks emptied");
+        world.crash(machine);
+        if (!open.containsKey(machine)) {
+            detached.put(machine, machine.files());
+        }
+        replaceVolume(machine, Map.of());
+    }
+
+    /** Gives a member a volume back that it has lost. The ID in it may have been replaced since. */
+    void returnVolume() {
+        detached.keySet().stream()
+                .filter(machine -> mayStrike(machine) || (open.containsKey(machine) && open.get(machine).empty))
+                .findFirst()
+                .ifPresent(machine -> {
+                    world.trace().add(() -> machine.name() + " gets its old volume back");
+                    world.trace().count("volumes returned");
+                    world.crash(machine);
+                    replaceVolume(machine, Objects.requireNonNull(detached.remove(machine)));
+                });
+    }
+
+    private void replaceVolume(Machine machine, Map<Path, Bytes> files) {
         var begun = new Case(machine, List.of());
         begun.empty = true;
         open.put(machine, begun);
-        world.crash(machine);
-        machine.setFiles(Map.of());
+        machine.setFiles(files);
         machine.setDamaged(true);
         machine.complain();
         world.loop().schedule(dice.millis(5, 1000), () -> world.start(machine));
@@ -140,7 +169,7 @@ final class Damages {
     /** Starts a majority on empty disks, perhaps while the others are down. They must wait, and found no cluster. */
     void misplaceDisks() {
         var machines = new ArrayList<>(world.machines());
-        if (!unaided || !open.isEmpty() || !machines.stream().allMatch(this::mayStrike) || dice.chance(0.7)) {
+        if (!isAllWell() || dice.chance(0.7)) {
             return;
         }
         world.trace().count("majorities without their disks");
@@ -158,6 +187,54 @@ final class Damages {
         world.loop().schedule(dice.millis(2000, 6000), this::returnDisks);
     }
 
+    private boolean isAllWell() {
+        return unaided && open.isEmpty() && world.machines().stream().allMatch(this::mayStrike);
+    }
+
+    /** Starts an empty member of another cluster in the place of a member. It must change nothing. */
+    void reuseAddress(Machine machine) {
+        if (!isAllWell() || dice.chance(0.5)) {
+            return;
+        }
+        world.trace().add(() -> "a member of another cluster takes the address of " + machine.name());
+        world.trace().count("addresses reused");
+        world.crash(machine);
+        misplaced.put(machine, machine.files());
+        machine.setFiles(Map.of());
+        // The name may be the same, as in a test cluster that is made from the same template.
+        machine.setForeignFlags("--initial-cluster-token=test");
+        world.start(machine);
+        world.loop().schedule(dice.millis(2000, 6000), this::returnDisks);
+    }
+
+    /** Lets two members run with each other's volumes for a while. */
+    void swapVolumes(Machine machine) {
+        var other = dice.oneOf(world.machines());
+        if (isAllWell() && other != machine && dice.chance(0.5)) {
+            world.trace().count("volumes swapped");
+            swapped.addAll(List.of(machine, other));
+            swap();
+            world.loop().schedule(dice.millis(2000, 6000), this::swapBack);
+        }
+    }
+
+    private void swap() {
+        var both = List.copyOf(swapped);
+        world.trace().add(() -> both.get(0).name() + " and " + both.get(1).name() + " swap their volumes");
+        both.forEach(world::crash);
+        var first = both.get(0).files();
+        both.get(0).setFiles(both.get(1).files());
+        both.get(1).setFiles(first);
+        both.forEach(world::start);
+    }
+
+    private void swapBack() {
+        if (!swapped.isEmpty()) {
+            swap();
+            swapped.clear();
+        }
+    }
+
     private void returnDisks() {
         if (misplaced.isEmpty()) {
             return;
@@ -167,7 +244,13 @@ final class Damages {
                 world.violation(
                         "repair", machine.name() + " runs on an empty disk, although the cluster has a history");
             }
-            world.crash(machine);
+            if (machine.isForeign() || dice.chance(0.5)) {
+                world.crash(machine);
+            } else {
+                world.trace().add(() -> machine.name() + " gets its volume while it runs");
+                world.trace().count("volumes mounted late");
+            }
+            machine.setOwnFlags();
             machine.setFiles(files);
         });
         misplaced.clear();
@@ -296,6 +379,7 @@ final class Damages {
     /** Ends the faults: puts the undamaged data back, unless a member is to repair itself. */
     void mend() {
         returnDisks();
+        swapBack();
         for (var now : List.copyOf(open.values())) {
             if (!unaided || !now.machine.hasComplained()) {
                 mend(now);

@@ -51,8 +51,17 @@ public enum Fault {
     WRONG_PAGE,
     /** All files of a member are lost, also again during its repair. Only with {@code --auto-repair}. */
     EMPTY_DISK,
-    /** A majority starts without its disks, and gets them back later. Only with {@code --auto-repair}. */
+    /**
+     * A majority starts without its volumes, and gets them back later, also while it runs. Only with
+     * {@code --auto-repair}.
+     */
     MISPLACED_DISKS,
+    /** A member gets back the volume that it lost earlier, also during its repair. Only with {@code --auto-repair}. */
+    RETURNED_VOLUME,
+    /** Two members run with each other's volumes for a while. Only with {@code --auto-repair}. */
+    SWAPPED_VOLUMES,
+    /** A member of another cluster starts at the address of a stopped one. Only with {@code --auto-repair}. */
+    REUSED_ADDRESS,
     /** The wall clock jumps. */
     CLOCK_JUMP,
     /** Leadership is transferred. */

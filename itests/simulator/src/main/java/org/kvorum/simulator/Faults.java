@@ -259,6 +259,9 @@ final class Faults {
             case WRONG_PAGE -> damages.whileRunning(machine);
             case EMPTY_DISK -> damages.empty(machine);
             case MISPLACED_DISKS -> damages.misplaceDisks();
+            case RETURNED_VOLUME -> damages.returnVolume();
+            case SWAPPED_VOLUMES -> damages.swapVolumes(machine);
+            case REUSED_ADDRESS -> damages.reuseAddress(machine);
             case CLOCK_JUMP ->
                 machine.environment()
                         .setWallClockOffset(dice.chance(0.5) ? Duration.ZERO : dice.millis(-3_600_000, 3_600_000));

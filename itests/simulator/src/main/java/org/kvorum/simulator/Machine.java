@@ -94,6 +94,8 @@ final class Machine {
     private Optional<Member> process = Optional.empty();
     private @Nullable Throwable broken;
     private @Nullable Throwable refusal;
+    private List<String> ownFlags = List.of();
+    private boolean foreign;
     private int incarnation;
     private int attended;
     private double hiccups;
@@ -121,6 +123,7 @@ final class Machine {
         this.disk = new FaultyDisk(run, name, environment);
         this.founder = founder;
         this.arguments = arguments;
+        run.machines.add(this);
         environment.setClocks(
                 dice.between(-1L << 60, 1L << 60), 1 + scenario.get(Scenario.CLOCK_DRIFT) * dice.between(-2, 2) / 2);
         environment.setTaskTime(this::taskNanos);
@@ -166,6 +169,22 @@ final class Machine {
     /** Makes the data directory from a moment of the continuous backup, with its revision. */
     Position restore(BackupRepository backup, BackupRepository.Plan plan) throws IOException {
         return backup.restore(plan, settings(), 0, BackupRepository.Progress.NONE);
+    }
+
+    /** Sets flags for later starts of this machine, which override all others. */
+    void setOwnFlags(String... flags) {
+        ownFlags = List.of(flags);
+        foreign = false;
+    }
+
+    /** Like {@link #setOwnFlags}, for flags of another cluster. */
+    void setForeignFlags(String... flags) {
+        setOwnFlags(flags);
+        foreign = true;
+    }
+
+    boolean isForeign() {
+        return foreign;
     }
 
     String name() {
@@ -676,6 +695,7 @@ final class Machine {
                             "--backup-retention-count=1",
                             "--backup-verify-interval=" + (scenario.seed() % 2 == 0 ? "4s" : "0s")));
         }
+        all.addAll(ownFlags);
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());
         if (outcome instanceof Outcome.Run accepted) {
             return accepted.settings();

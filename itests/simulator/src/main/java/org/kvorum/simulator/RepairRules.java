@@ -3,16 +3,27 @@ package org.kvorum.simulator;
 
 import static org.kvorum.simulator.Interception.wrap;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.Damage.Part;
 import org.kvorum.api.repair.IdleMember;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
 
-/** Checks what the repair of a member does, against what really is the case. */
+/**
+ * Checks what the repair of a member does, against what really is the case. The main rule is <b>no harm</b>:
+ *
+ * <ul>
+ *   <li>every committed entry on a disk is still on a disk after an action, outside the quarantine or reported;
+ *   <li>no action takes away a vote that a quorum may need: an ID is removed only while a quorum runs without it, and
+ *       never while its intact WAL is in place; a member with an intact WAL votes during the repair of its store.
+ * </ul>
+ */
 final class RepairRules {
     private static final Set<String> CHANGES =
             Set.of("setAside", "fetchStore", "proposeVacancy", "proposeLearner", "proposeStart");
@@ -34,11 +45,51 @@ final class RepairRules {
                             run.violation("repair", machine.name() + " finds damage where there is none: " + damage);
                         }
                     });
-                    return call.with(checked(run, network, machine.name(), idle));
+                    checkVoting(run, machine, idle);
+                    return call.with(checked(run, network, machine, idle));
                 });
     }
 
-    private static IdleMember checked(Run run, SimNetwork network, String name, IdleMember idle) {
+    private static void checkVoting(Run run, Machine machine, IdleMember idle) {
+        if (idle.damage().filter(damage -> damage.part() == Part.STORE).isEmpty()) {
+            return;
+        }
+        if (idle.term() != 0) {
+            run.trace.count("votes without a store");
+        } else if (!machine.disk().hasFailed()
+                && !machine.environment().disk().isPowerOff()
+                && WalCopy.of(machine.files())
+                        .filter(wal -> wal.hasMembers() && 1 < wal.commit())
+                        .isPresent()) {
+            run.violation("no harm", machine.name() + " does not vote, although its WAL is intact");
+        }
+    }
+
+    private static void checkNoHarm(Run run, Machine machine, String method, @Nullable Object[] arguments) {
+        var own = WalCopy.of(machine.files()).orElse(null);
+        if (own == null) {
+            return;
+        }
+        if (method.equals("proposeVacancy")
+                && Objects.equals(arguments[2], own.identity().memberId())) {
+            run.violation("no harm", machine.name() + " removes its ID, although the WAL of that ID is in place");
+        }
+        boolean reported = method.equals("setAside")
+                ? Objects.equals(arguments[1], true)
+                : machine.files().containsKey(Path.of("/data/member/kvorum/finding"));
+        if ((method.equals("setAside") || method.equals("installStore"))
+                && !reported
+                && run.machines.stream()
+                        .filter(other -> other != machine)
+                        .flatMap(other -> WalCopy.of(other.files()).stream())
+                        .noneMatch(other -> other.covers(own))) {
+            run.violation(
+                    "no harm", machine.name() + " quarantines the only copy of entries up to index " + own.commit());
+        }
+    }
+
+    private static IdleMember checked(Run run, SimNetwork network, Machine machine, IdleMember idle) {
+        var name = machine.name();
         // The others must have run at some time during the wait: the member cannot know more than that.
         var seen = new HashSet<String>();
         var voters = new AtomicLong(run.scenario.get(Scenario.MEMBERS));
@@ -54,7 +105,13 @@ final class RepairRules {
             if (method.equals("proposeStart")) {
                 network.forgetVoteIfDecided(name);
             }
+            if (CHANGES.contains(method) || method.equals("installStore")) {
+                checkNoHarm(run, machine, method, arguments);
+            }
             if (CHANGES.contains(method)) {
+                if (machine.isForeign()) {
+                    run.violation("no harm", name + " does " + method + " with the flags of another cluster");
+                }
                 run.trace.add(() -> name + " repairs itself: " + method + Arrays.toString(arguments));
                 run.trace.count("repair: " + method);
                 if (seen.size() <= voters.get() / 2) {

@@ -21,6 +21,9 @@ public final class Run {
     final Clock clock;
     final SimTarget target;
 
+    /** All machines that the run has had. */
+    final List<Machine> machines = new ArrayList<>();
+
     private final List<Violation> violations = new ArrayList<>();
     private History history = new HistoryRecorder().history();
     private boolean undecided;
@@ -53,6 +56,10 @@ public final class Run {
                 run.trace.steps(),
                 Duration.ofNanos(run.simulation.nanos()),
                 run.trace.counts());
+    }
+
+    List<Violation> violations() {
+        return violations;
     }
 
     boolean isClean() {

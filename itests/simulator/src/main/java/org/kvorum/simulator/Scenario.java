@@ -199,6 +199,9 @@ public final class Scenario {
         for (int i = faults.size() / 2; 0 <= i; i--) {
             faults.add(dice.oneOf(damages));
         }
+        if (faults.contains(Fault.EMPTY_DISK) && dice.chance(0.5)) {
+            faults.add(Fault.RETURNED_VOLUME);
+        }
         return usual.with(AUTO_REPAIR, true)
                 .with(FAULTS, List.copyOf(faults))
                 .with(MEMBERS, dice.oneOf(List.of(3, 3, 3, 3, 4, 5, 5)))

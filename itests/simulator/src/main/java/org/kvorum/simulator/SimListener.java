@@ -44,15 +44,18 @@ final class SimListener implements PeerListener {
 
     @Override
     public void idle(IdleHandler handler) {
-        var loop = environment.newEventLoop("transport", failure -> {
+        var now = new Idle(this, machine, newLoop(environment), handler);
+        idle = now;
+        network.idle(urls.get(0), now);
+        beCalled(now);
+    }
+
+    static EventLoop newLoop(Environment environment) {
+        return environment.newEventLoop("transport", failure -> {
             if (!(failure instanceof PowerFailure)) {
                 throw new AssertionError(failure);
             }
         });
-        var now = new Idle(this, machine, loop, handler);
-        idle = now;
-        network.idle(urls.get(0), now);
-        beCalled(now);
     }
 
     private void beCalled(Idle now) {

@@ -66,10 +66,10 @@ final class SimNetwork {
         return urls.stream().map(idle::get).filter(Objects::nonNull).findFirst();
     }
 
-    Optional<SimListener.Idle> idleOn(String machine) {
-        return idle.values().stream()
-                .filter(member -> member.machine().equals(machine))
-                .findFirst();
+    boolean isListening(String machine) {
+        return idle.values().stream().anyMatch(member -> member.machine().equals(machine))
+                || listening.values().stream()
+                        .anyMatch(transport -> transport.machine().equals(machine));
     }
 
     void leave(SimTransport transport) {
@@ -138,15 +138,15 @@ final class SimNetwork {
         return Optional.ofNullable(votes.get(machine));
     }
 
-    /** Lets a machine forget its last vote, unless the candidate still waits for votes in that term. */
+    /**
+     * Lets a machine forget its last vote, unless any member is a candidate in that term: it could get a second vote.
+     */
     void forgetVoteIfDecided(String machine) {
         var vote = votes.get(machine);
         if (vote != null
                 && everybody().stream()
                         .map(other -> other.service().status())
-                        .noneMatch(status -> status.memberId() == vote.to()
-                                && status.term() == vote.term()
-                                && status.leader() == 0)) {
+                        .noneMatch(status -> status.term() == vote.term() && status.leader() == 0)) {
             votes.remove(machine);
         }
     }

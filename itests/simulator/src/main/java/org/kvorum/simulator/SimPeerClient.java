@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberStatus;
@@ -29,21 +30,30 @@ final class SimPeerClient implements PeerClient {
     private final SimNetwork network;
     private final String machine;
     private final @Nullable SimTransport owner;
+    private final Environment environment;
+    private @Nullable EventLoop own;
 
     /**
      * Creates a client.
      *
-     * @param owner its loop delivers the responses after their delay. Without it, that of the idle member does; if
-     *     there is none, they come at once, or never
+     * @param owner its loop delivers the responses after their delay. Without it, the client has a loop of its own
+     *     while the member is recovering; otherwise responses come at once, or never
      */
-    SimPeerClient(SimNetwork network, String machine, @Nullable SimTransport owner) {
+    SimPeerClient(SimNetwork network, String machine, @Nullable SimTransport owner, Environment environment) {
         this.network = network;
         this.machine = machine;
         this.owner = owner;
+        this.environment = environment;
     }
 
     private Optional<EventLoop> loop() {
-        return owner == null ? network.idleOn(machine).map(SimListener.Idle::loop) : Optional.of(owner.loop());
+        if (owner != null) {
+            return Optional.of(owner.loop());
+        }
+        if (own == null && network.isListening(machine)) {
+            own = SimListener.newLoop(environment);
+        }
+        return Optional.ofNullable(own);
     }
 
     private <T> CompletionStage<T> ask(
@@ -201,5 +211,9 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        if (own != null) {
+            own.close();
+        }
+    }
 }

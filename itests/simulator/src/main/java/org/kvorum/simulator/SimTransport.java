@@ -64,7 +64,7 @@ final class SimTransport implements Transport {
         this.handler = handler;
         this.service = service;
         this.loop = environment.newEventLoop("transport", handler::failed);
-        this.client = new SimPeerClient(network, machine, this);
+        this.client = new SimPeerClient(network, machine, this, environment);
     }
 
     String machine() {
@@ -197,6 +197,10 @@ final class SimTransport implements Transport {
         peers.forEach((id, known) -> {
             if (known.equals(urls) && answered && target != null && target.localId() == id) {
                 active.putIfAbsent(id, environment.ticker().nanos());
+                if (target.clusterId() == clusterId() && target.peers.containsKey(localId())) {
+                    target.active.putIfAbsent(
+                            localId(), target.environment.ticker().nanos());
+                }
             } else if (known.equals(urls)) {
                 active.remove(id);
             }
@@ -296,7 +300,7 @@ final class SimTransport implements Transport {
     }
 
     private void takeSnapshot(SimTransport sender, Bytes encoded, Bytes content, SnapshotOutcome outcome) {
-        if (closed || handler.isRemoved(sender.localId())) {
+        if (closed || sender.clusterId() != clusterId() || handler.isRemoved(sender.localId())) {
             return;
         }
         boolean taken;

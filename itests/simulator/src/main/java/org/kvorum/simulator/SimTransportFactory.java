@@ -17,6 +17,6 @@ record SimTransportFactory(SimNetwork network, String machine) implements Transp
     @Override
     public PeerClient openClient(Environment environment) {
         // While a member opens, it blocks the simulation, so responses must come at once or not at all.
-        return new SimPeerClient(network, machine, null);
+        return new SimPeerClient(network, machine, null, environment);
     }
 }

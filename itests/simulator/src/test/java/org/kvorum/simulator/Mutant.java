@@ -61,6 +61,7 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
@@ -794,7 +795,7 @@ enum Mutant implements Sabotage {
                     (idle, repair) -> idle.damage().isPresent()
                             ? repair.recover(idle)
                             : idle.founders()
-                                    .thenApply(any -> new Recovered.Found(1))
+                                    .thenApply(any -> new Recovered.Found(1, any.clusterId()))
                                     .toCompletableFuture());
         }
     },
@@ -841,6 +842,42 @@ enum Mutant implements Sabotage {
                     repairs,
                     (method, answer) ->
                             method.equals("repairReport") ? answer.exceptionally(silence -> empty) : answer);
+        }
+    },
+
+    /** A recovering member does not read its data directory again. */
+    LATE_VOLUME_IGNORED(repairs(Fault.MISPLACED_DISKS)) {
+        @Override
+        public RepairFactory on(RepairFactory repairs) {
+            return recoveries(
+                    repairs,
+                    (idle, repair) -> repair.recover(wrap(
+                            IdleMember.class,
+                            idle,
+                            (method, arguments, call) ->
+                                    method.equals("hasChanged") ? (Object) false : call.with(arguments))));
+        }
+    },
+
+    /** The address is taken as proof of the identity: the token is not compared. */
+    IDENTITY_BY_ADDRESS(repairs(Fault.REUSED_ADDRESS)) {
+        @Override
+        public RepairFactory on(RepairFactory repairs) {
+            return (settings, environment, memberships, metrics) -> repairs.open(
+                    settings.with(Setting.INITIAL_CLUSTER_TOKEN, "etcd-cluster"), environment, memberships, metrics);
+        }
+    },
+
+    /** A member with a corrupt store stops voting. */
+    NO_VOTE_WITHOUT_A_STORE(repairs(Fault.WRONG_PAGE).and(Scenario.SCRUB_INTERVAL, Duration.ofSeconds(1))) {
+        @Override
+        public Parts on(Parts parts, String machine) {
+            return parts.with(wrap(MembershipFactory.class, parts.memberships(), (method, arguments, call) -> {
+                if (method.equals("inMemory")) {
+                    throw new IllegalArgumentException("the members are unknown");
+                }
+                return call.with(arguments);
+            }));
         }
     },
 
@@ -1090,7 +1127,8 @@ enum Mutant implements Sabotage {
         });
     }
 
-    private static RepairFactory recoveries(RepairFactory repairs, BiFunction<IdleMember, Repair, Object> instead) {
+    static RepairFactory recoveries(
+            RepairFactory repairs, BiFunction<IdleMember, Repair, CompletableFuture<?>> instead) {
         return (settings, environment, memberships, metrics) -> {
             var repair = repairs.open(settings, environment, memberships, metrics);
             return wrap(

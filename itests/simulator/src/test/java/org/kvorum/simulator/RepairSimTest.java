@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -49,16 +50,24 @@ final class RepairSimTest {
 
     @Test
     void firstMemberOfAGrownClusterFindsItsVacancy() {
-        var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE);
+        var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE, machine -> {
+            var all = "m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3));
+            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(all)));
+            machine.setOwnFlags(
+                    machine.name().equals("m1")
+                            ? "--initial-cluster=m1=" + World.peerUrl(1)
+                            : "--members-file=/members");
+        });
         var first = cluster.machines().get(0);
         long clusterId = cluster.leader().clusterId();
-        cluster.setFlag("--initial-cluster=m1=" + World.peerUrl(1));
+        cluster.await(() -> cluster.actions("promote") == 2);
+        cluster.runFor(Duration.ofSeconds(1));
 
         empty(cluster, first);
         cluster.await(() -> cluster.machines().get(1).lastMembers().size() == 2);
         empty(cluster, first);
 
-        cluster.await(() -> cluster.actions("promote") == 1);
+        cluster.await(() -> cluster.actions("promote") == 3);
         assertThat(cluster.members()).hasSize(3).allMatch(member -> member.clusterId() == clusterId);
     }
 

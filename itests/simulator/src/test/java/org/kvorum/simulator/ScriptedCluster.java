@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.Member;
@@ -42,6 +43,11 @@ final class ScriptedCluster {
     }
 
     ScriptedCluster(Scenario scenario, Sabotage sabotage, String... flags) {
+        this(scenario, sabotage, machine -> {}, flags);
+    }
+
+    /** Lets {@code prepare} change each machine before its first start. */
+    ScriptedCluster(Scenario scenario, Sabotage sabotage, Consumer<Machine> prepare, String... flags) {
         run = new Run(scenario, sabotage, false);
         simulation = run.simulation;
         target = run.target;
@@ -55,6 +61,7 @@ final class ScriptedCluster {
         for (int number = 1; number <= 3; number++) {
             var machine = new Machine(run, network, number, true, () -> arguments);
             machines.add(machine);
+            prepare.accept(machine);
             assertThat(machine.start()).isEmpty();
         }
         await(() -> members().size() == 3 && members().stream().anyMatch(Member::isLeader));
@@ -72,6 +79,10 @@ final class ScriptedCluster {
 
     List<Machine> machines() {
         return machines;
+    }
+
+    SimNetwork network() {
+        return network;
     }
 
     SimTarget target() {
@@ -92,6 +103,9 @@ final class ScriptedCluster {
         machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury())
                 .isEmpty());
         machines.forEach(Machine::hasNewMember);
+        assertThat(run.violations())
+                .filteredOn(violation -> violation.checker().equals("no harm"))
+                .isEmpty();
         return machines.stream().flatMap(machine -> machine.member().stream()).toList();
     }
 

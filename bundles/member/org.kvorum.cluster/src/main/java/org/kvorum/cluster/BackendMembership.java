@@ -7,19 +7,24 @@ import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
@@ -49,17 +54,25 @@ final class BackendMembership implements Membership {
     /** The context of a removal that leaves a vacancy. etcd does not read the context of a removal. */
     static final Bytes VACANCY = Bytes.utf8("vacancy");
 
+    /** The context of a removal by {@code --force-new-cluster}, and the value of the removed id. */
+    static final Bytes FORCED = Bytes.utf8("forced");
+
     private static final int ONE_STORE_SINCE_MINOR = 6;
 
     private static final String LEGACY_VERSION = "/0/version";
     private static final Pattern LEGACY_ATTRIBUTES = Pattern.compile("/0/members/([0-9a-fA-F]{1,16})/attributes");
 
-    private final Backend backend;
+    /** {@code null} if the membership is in memory only. */
+    private final @Nullable Backend backend;
+
     private final int learnersMax;
     private volatile Image image;
 
     /** Stored as the values of their removed ids, which etcd does not read. */
-    private volatile List<MemberInfo> vacancies;
+    private volatile List<MemberInfo> vacancies = List.of();
+
+    private volatile Set<Long> forcedOut = Set.of();
+    private final Map<Long, Replacement> replacements = new ConcurrentHashMap<>();
 
     /** Whether entries are applied to {@link #image} only. */
     private boolean replaying;
@@ -68,7 +81,15 @@ final class BackendMembership implements Membership {
         this.backend = backend;
         this.learnersMax = learnersMax;
         this.image = load(backend);
-        this.vacancies = loadVacancies(backend);
+        loadMarks(backend);
+    }
+
+    BackendMembership(Bytes legacyStore, int learnersMax) {
+        var told = legacyStore.isEmpty() ? new LegacyStore(List.of(), Set.of(), "") : LegacyStore.decode(legacyStore);
+        this.backend = null;
+        this.learnersMax = learnersMax;
+        this.image = new Image(new TreeMap<>(Long::compareUnsigned), told.removed(), told.version(), "");
+        told.members().forEach(this::store);
     }
 
     /**
@@ -126,8 +147,20 @@ final class BackendMembership implements Membership {
 
     @Override
     public void restore() {
-        image = load(backend);
-        vacancies = loadVacancies(backend);
+        if (backend != null) {
+            image = load(backend);
+            loadMarks(backend);
+        }
+    }
+
+    @Override
+    public Map<Long, Replacement> replacements() {
+        return Map.copyOf(replacements);
+    }
+
+    @Override
+    public Set<Long> forcedOut() {
+        return forcedOut;
     }
 
     @Override
@@ -214,8 +247,11 @@ final class BackendMembership implements Membership {
                 .filter(id -> !removed.contains(id))
                 .sorted()
                 .forEach(id -> delete(Bucket.MEMBERS_REMOVED, key(id)));
-        removed.stream().sorted().forEach(id -> put(Bucket.MEMBERS_REMOVED, key(id), REMOVED));
-        next.values().forEach(member -> put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode()));
+        removed.stream()
+                .filter(id -> !before.removed.contains(id))
+                .sorted()
+                .forEach(id -> put(Bucket.MEMBERS_REMOVED, key(id), REMOVED));
+        next.values().forEach(member -> put(Bucket.MEMBERS, key(member.id()), encode(member)));
         image = new Image(next, removed, before.clusterVersion, before.downgradeTarget);
         summarize();
     }
@@ -226,13 +262,13 @@ final class BackendMembership implements Membership {
     }
 
     private void put(Bucket bucket, Bytes key, Bytes value) {
-        if (!replaying) {
+        if (!replaying && backend != null) {
             backend.put(bucket, key, value);
         }
     }
 
     private void delete(Bucket bucket, Bytes key) {
-        if (!replaying) {
+        if (!replaying && backend != null) {
             backend.delete(bucket, key);
         }
     }
@@ -246,11 +282,17 @@ final class BackendMembership implements Membership {
         return numbers.length < 2 || (numbers[0].equals("3") && Integer.parseInt(numbers[1]) < ONE_STORE_SINCE_MINOR);
     }
 
-    private void remove(long id, boolean vacancy) {
+    private void remove(long id, Bytes context) {
         delete(Bucket.MEMBERS, key(id));
-        put(Bucket.MEMBERS_REMOVED, key(id), vacancy ? new MemberJson(known(id), false).encode() : REMOVED);
-        if (vacancy && !replaying) {
+        if (context.equals(VACANCY) && !replaying) {
+            put(Bucket.MEMBERS_REMOVED, key(id), encode(known(id)));
             vacancies = Stream.concat(vacancies.stream(), Stream.of(known(id))).toList();
+        } else if (!replaying) {
+            put(Bucket.MEMBERS_REMOVED, key(id), context.equals(FORCED) ? FORCED : REMOVED);
+            replacements.remove(id);
+            if (context.equals(FORCED)) {
+                forcedOut = Stream.concat(forcedOut.stream(), Stream.of(id)).collect(Collectors.toUnmodifiableSet());
+            }
         }
         image = image.without(id);
         summarize();
@@ -320,6 +362,10 @@ final class BackendMembership implements Membership {
                         throw new AssertionError("change of member " + MemberIds.hex(id) + " describes member "
                                 + MemberIds.hex(added.id()));
                     }
+                    var mark = json.replacement();
+                    if (mark != null && !replaying) {
+                        replacements.put(id, mark);
+                    }
                     store(new MemberInfo(
                             id,
                             added.name(),
@@ -328,7 +374,7 @@ final class BackendMembership implements Membership {
                             change.type() == ConfChangeType.ADD_LEARNER_NODE));
                 }
             }
-            case REMOVE_NODE -> remove(id, change.context().equals(VACANCY));
+            case REMOVE_NODE -> remove(id, change.context());
             case UPDATE_NODE -> {
                 var old = known(id);
                 var urls = MemberJson.decode(change.context()).member().peerUrls();
@@ -386,12 +432,17 @@ final class BackendMembership implements Membership {
         return member(id).orElseThrow(() -> new AssertionError("no member " + MemberIds.hex(id)));
     }
 
+    private Bytes encode(MemberInfo member) {
+        return new MemberJson(member, false, replacements.get(member.id())).encode();
+    }
+
     private void store(MemberInfo member) {
-        put(Bucket.MEMBERS, key(member.id()), new MemberJson(member, false).encode());
+        put(Bucket.MEMBERS, key(member.id()), encode(member));
         image = image.with(member);
         for (var vacancy : vacancies) {
             if (!replaying && !Collections.disjoint(vacancy.peerUrls(), member.peerUrls())) {
                 put(Bucket.MEMBERS_REMOVED, key(vacancy.id()), REMOVED);
+                replacements.remove(vacancy.id());
                 vacancies = vacancies.stream()
                         .filter(other -> !other.equals(vacancy))
                         .toList();
@@ -451,17 +502,32 @@ final class BackendMembership implements Membership {
         }
     }
 
-    private static List<MemberInfo> loadVacancies(Backend backend) {
-        var found = new ArrayList<MemberInfo>();
-        try (var view = backend.view();
-                var cursor = view.cursor(Bucket.MEMBERS_REMOVED, Bytes.EMPTY, Bytes.EMPTY)) {
-            while (cursor.next()) {
-                if (cursor.value().toStringUtf8().startsWith("{")) {
-                    found.add(MemberJson.decode(cursor.value()).member());
+    /** Reads what Kvorum stores with the members and the removed ids beyond etcd's fields. */
+    private void loadMarks(Backend source) {
+        var vacant = new ArrayList<MemberInfo>();
+        var forced = new HashSet<Long>();
+        var marks = new HashMap<Long, Replacement>();
+        for (var bucket : List.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED)) {
+            try (var view = source.view();
+                    var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+                while (cursor.next()) {
+                    if (cursor.value().equals(FORCED)) {
+                        forced.add(Long.parseUnsignedLong(cursor.key().toStringUtf8(), 16));
+                    } else if (cursor.value().toStringUtf8().startsWith("{")) {
+                        var json = MemberJson.decode(cursor.value());
+                        Optional.ofNullable(json.replacement())
+                                .ifPresent(mark -> marks.put(json.member().id(), mark));
+                        if (bucket.equals(Bucket.MEMBERS_REMOVED)) {
+                            vacant.add(json.member());
+                        }
+                    }
                 }
             }
         }
-        return List.copyOf(found);
+        vacancies = List.copyOf(vacant);
+        forcedOut = Set.copyOf(forced);
+        replacements.putAll(marks);
+        replacements.keySet().retainAll(marks.keySet());
     }
 
     /** Returns the voters in the summary; none if there is no summary. */

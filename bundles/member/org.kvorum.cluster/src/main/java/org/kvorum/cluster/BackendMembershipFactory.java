@@ -11,7 +11,9 @@ import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.osgi.service.component.annotations.Component;
@@ -22,6 +24,11 @@ public final class BackendMembershipFactory implements MembershipFactory {
     @Override
     public Membership open(Backend backend, int learnersMax) {
         return new BackendMembership(backend, learnersMax);
+    }
+
+    @Override
+    public Membership inMemory(Bytes legacyStore, int learnersMax) {
+        return new BackendMembership(legacyStore, learnersMax);
     }
 
     @Override
@@ -67,6 +74,17 @@ public final class BackendMembershipFactory implements MembershipFactory {
     public ConfChange addition(long requestId, MemberInfo member) {
         var type = member.learner() ? ConfChangeType.ADD_LEARNER_NODE : ConfChangeType.ADD_NODE;
         return new ConfChange(requestId, type, member.id(), new MemberJson(member, false).encode());
+    }
+
+    @Override
+    public ConfChange replacement(MemberInfo learner, Replacement mark) {
+        return new ConfChange(
+                0, ConfChangeType.ADD_LEARNER_NODE, learner.id(), new MemberJson(learner, false, mark).encode());
+    }
+
+    @Override
+    public ConfChange forcedRemoval(long id) {
+        return new ConfChange(0, ConfChangeType.REMOVE_NODE, id, BackendMembership.FORCED);
     }
 
     @Override

@@ -9,9 +9,13 @@ import com.google.gson.stream.JsonToken;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigInteger;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -19,8 +23,14 @@ import org.kvorum.bytes.Bytes;
  *
  * @param member the member
  * @param promote whether a configuration change only turns a learner into a voter
+ * @param replacement {@code null} unless a repair has added the member; etcd ignores it
  */
-record MemberJson(MemberInfo member, boolean promote) {
+record MemberJson(
+        MemberInfo member, boolean promote, @Nullable Replacement replacement) {
+    MemberJson(MemberInfo member, boolean promote) {
+        this(member, promote, null);
+    }
+
     /** Parses the JSON and ignores unknown fields. */
     static MemberJson decode(Bytes json) {
         long id = 0;
@@ -29,6 +39,7 @@ record MemberJson(MemberInfo member, boolean promote) {
         List<String> clientUrls = List.of();
         boolean learner = false;
         boolean promote = false;
+        Replacement replacement = null;
         try (var in = new JsonReader(new StringReader(json.toStringUtf8()))) {
             in.beginObject();
             while (in.hasNext()) {
@@ -39,14 +50,22 @@ record MemberJson(MemberInfo member, boolean promote) {
                     case "clientURLs" -> clientUrls = strings(in);
                     case "isLearner" -> learner = in.nextBoolean();
                     case "isPromote" -> promote = in.nextBoolean();
+                    case "kvorumReplacement" -> replacement = replacement(in);
                     default -> in.skipValue();
                 }
             }
             in.endObject();
-        } catch (IOException | IllegalStateException | NumberFormatException e) {
+        } catch (IOException | IllegalStateException | NumberFormatException | DateTimeException e) {
             throw new IllegalArgumentException("malformed member " + json, e);
         }
-        return new MemberJson(new MemberInfo(id, name, peerUrls, clientUrls, learner), promote);
+        return new MemberJson(new MemberInfo(id, name, peerUrls, clientUrls, learner), promote, replacement);
+    }
+
+    private static Replacement replacement(JsonReader in) throws IOException {
+        in.beginArray();
+        var read = new Replacement(in.nextBoolean(), in.nextInt(), Instant.ofEpochSecond(in.nextLong()));
+        in.endArray();
+        return read;
     }
 
     /** Returns the JSON with the fields in etcd's order. */
@@ -65,6 +84,13 @@ record MemberJson(MemberInfo member, boolean promote) {
         }
         if (promote) {
             json.addProperty("isPromote", true);
+        }
+        if (replacement != null) {
+            var mark = new JsonArray();
+            mark.add(replacement.voter());
+            mark.add(replacement.repairs());
+            mark.add(replacement.time().getEpochSecond());
+            json.add("kvorumReplacement", mark);
         }
         return Bytes.utf8(json.toString());
     }

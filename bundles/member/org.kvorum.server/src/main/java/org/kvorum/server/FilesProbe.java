@@ -46,6 +46,8 @@ final class FilesProbe implements Watchdog.Probe {
     }
 
     private void lost(Damage.Part part, Path path) {
-        runtime.watchdog().damaged(new StartException(part, path + " was deleted or moved"));
+        runtime.watchdog()
+                .damaged(new StartException(
+                        part, path + " was deleted or moved", "put it back, or replace this member"));
     }
 }

@@ -170,6 +170,7 @@ final class MemberAssembly {
                         raft.consensus,
                         data.membership(),
                         data.files().received()::check,
+                        raft.consensus::receive,
                         new LivingMembers(data.memberId(), parts.memberships(), raft.peers),
                         lifecycle::fail,
                         runtime.failPoints()),

@@ -24,11 +24,14 @@ import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.raft.DivergedLogError;
+import org.kvorum.raft.LostEntriesError;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.repair.Idle;
 import org.kvorum.server.repair.LastBackup;
 import org.kvorum.server.runtime.Damages;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.NoDataException;
 import org.kvorum.server.start.Parts;
@@ -100,6 +103,7 @@ public final class MemberStart implements StartedMember {
                 }
                 runOrRecover(new Repairing(repair, new Recovered.Restart()));
             } else if (hasLog()) {
+                refuseIfFound();
                 run(config, null);
             } else {
                 failStartWith(discover().thenAccept(founded -> run(founded, null)));
@@ -122,6 +126,23 @@ public final class MemberStart implements StartedMember {
     public void reconfigure(MemberSettings next) {
         config = next;
         running().ifPresent(member -> member.reconfigure(next));
+    }
+
+    private FindingFile findingFile() {
+        return new FindingFile(parts.environment().disk(), new ServerSettings(config));
+    }
+
+    /** Returns what an earlier process has recorded, unless the operator has chosen this data anyway. */
+    private Optional<Damage> finding() {
+        return config.get(Setting.FORCE_NEW_CLUSTER)
+                ? Optional.empty()
+                : findingFile().read();
+    }
+
+    private void refuseIfFound() {
+        finding().ifPresent(found -> {
+            throw new StartException(found.part(), found.finding(), "start with --auto-repair, or replace this member");
+        });
     }
 
     private boolean hasLog() {
@@ -168,6 +189,7 @@ public final class MemberStart implements StartedMember {
 
     private void runOrRecover(Repairing how) {
         try {
+            refuseIfFound();
             // The recovery has run the discovery before it lets a member found a cluster.
             run(how.recovered() instanceof Recovered.Found ? discover().join() : config, how);
         } catch (NoDataException e) {
@@ -187,8 +209,14 @@ public final class MemberStart implements StartedMember {
                 return;
             }
             loop = loop();
-            waiting = new Idle(parts, new ServerSettings(config), repairer, loop, found, () -> discover()
-                    .thenApply(founded -> InitialMembers.founders(parts, new ServerSettings(founded))));
+            waiting = new Idle(
+                    parts,
+                    new ServerSettings(config),
+                    repairer,
+                    loop,
+                    found,
+                    () -> discover().thenApply(founded -> InitialMembers.founders(parts, new ServerSettings(founded))),
+                    this::failed);
             idle = waiting;
             recovered = waiting.recover();
         }
@@ -198,16 +226,25 @@ public final class MemberStart implements StartedMember {
                     synchronized (lock) {
                         idle = null;
                     }
-                    runOrRecover(new Repairing(repairer, how));
+                    if (how instanceof Recovered.Removed) {
+                        failure.accept(new RemovedException());
+                    } else {
+                        runOrRecover(new Repairing(repairer, how));
+                    }
                 },
                 loop));
     }
 
     private void failed(Throwable cause) {
         if (repair != null) {
-            damage = cause instanceof RemovedException && repair.isWanted()
-                    ? new Damage(Damage.Part.LOG, "this member was removed, but --members-file names it")
+            // The cluster may expect a member at this address under another ID.
+            damage = cause instanceof RemovedException
+                    ? new Damage(
+                            Damage.Part.MEMBERSHIP, "the member in this data directory was removed from the cluster")
                     : Damages.of(cause).orElse(null);
+            if (cause instanceof LostEntriesError || cause instanceof DivergedLogError) {
+                Damages.of(cause).ifPresent(findingFile()::write);
+            }
         }
         var found = damage;
         failure.accept(found == null ? cause : new RestartException(found));

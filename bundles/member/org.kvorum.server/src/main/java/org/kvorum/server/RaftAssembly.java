@@ -2,14 +2,10 @@
 package org.kvorum.server;
 
 import java.util.concurrent.atomic.AtomicLong;
-import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.Pace;
 import org.kvorum.raft.Raft;
-import org.kvorum.raft.RaftConfig;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.lease.PendingRevokes;
 import org.kvorum.server.log.ConsensusLoop;
@@ -22,14 +18,11 @@ import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.runtime.PaceMeter;
-import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberData;
 import org.slf4j.LoggerFactory;
 
 /** Creates the consensus of a member, its log and its connections, and the objects that wait for its results. */
 final class RaftAssembly {
-    private static final int ELECTION_TICKS_MIN = 2;
-
     /** The last entry that is applied and visible. Only the applier changes it. */
     final AtomicLong applied;
 
@@ -54,7 +47,7 @@ final class RaftAssembly {
         consensus = new ConsensusLoop(
                 data.memberId(),
                 loops.raft(),
-                newRaft(options, runtime.environment(), data),
+                new Raft(options.raft(data.memberId(), runtime.environment()).withApplied(applied.get()), data.log()),
                 data.log(),
                 options.heartbeat(),
                 runtime.failPoints());
@@ -90,17 +83,5 @@ final class RaftAssembly {
     /** Returns how fast entries pass the log and the applier. */
     Pace pace() {
         return slowDisk.writes().pace().and(applying.pace());
-    }
-
-    private static Raft newRaft(ServerSettings options, Environment environment, MemberData data) {
-        var config = RaftConfig.of(data.memberId(), environment.random())
-                .withTicks(Math.max(ELECTION_TICKS_MIN, options.electionTicks()), 1)
-                .withElections(options.get(Setting.PRE_VOTE), true)
-                .withApplied(data.backend().consistentIndex());
-        var flow = config.flow();
-        // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.
-        long inflightBytes =
-                Math.max(flow.maxMessageBytes(), environment.memory().part(Share.REPLICATION));
-        return new Raft(config.withFlow(flow.maxMessageBytes(), flow.maxInflightMessages(), inflightBytes), data.log());
     }
 }

@@ -4,7 +4,6 @@ package org.kvorum.repair;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.MembershipFactory;
@@ -21,7 +20,7 @@ import org.kvorum.api.repair.SupervisedMember;
 final class AutoRepair implements Repair {
     private final Context context;
     private final MembersFile membersFile;
-    private final AtomicInteger vainRebuilds = new AtomicInteger();
+    private final Flags flags;
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
@@ -29,20 +28,31 @@ final class AutoRepair implements Repair {
     AutoRepair(Context context, MembershipFactory memberships) {
         this.context = context;
         this.membersFile = new MembersFile(context, memberships);
+        this.flags = Flags.of(context.settings(), memberships);
     }
 
     @Override
     public CompletableFuture<Recovered> recover(IdleMember member) {
         var before = supervisor;
         var known = before == null ? List.<MemberInfo>of() : before.members();
-        var recovery = new Recovery(context, member, membersFile, known, vainRebuilds.getAndIncrement());
+        reload();
+        var recovery = new Recovery(context, member, membersFile, flags, known);
         supervisor = null;
         reporter = () -> CompletableFuture.completedFuture(recovery.report());
         return recovery.start();
     }
 
+    private void reload() {
+        context.journal().reload();
+        context.state().reload();
+    }
+
     @Override
     public void supervise(SupervisedMember member) {
+        reload();
+        context.state()
+                .note(state -> state.running(
+                        member.member().clusterId(), member.member().memberId()));
         var defragmentation = new DefragmentationDuty(context, member);
         var alarm = new SpaceAlarmDuty(context, member);
         var slowLeader = new SlowLeaderDuty(context, member);
@@ -57,8 +67,7 @@ final class AutoRepair implements Repair {
                 defragmentation,
                 alarm,
                 slowLeader);
-        var next = new Supervisor(context, member, duties, upkeep, check::isConfirmed);
-        vainRebuilds.set(0);
+        var next = new Supervisor(context, member, duties, upkeep, check::isConfirmed, flags.token());
         supervisor = next;
         reporter = next::report;
         next.start();
@@ -73,17 +82,15 @@ final class AutoRepair implements Repair {
     public RepairStatus status() {
         var now = supervisor;
         return new RepairStatus(
-                true, now == null ? Map.of() : now.reports(), context.journal().history());
+                true,
+                now == null ? Map.of() : now.reports(),
+                context.journal().history(),
+                now == null ? List.of() : now.quarantined());
     }
 
     @Override
     public boolean isTrusted() {
         var check = hashes;
         return check != null && check.isTrusted();
-    }
-
-    @Override
-    public boolean isWanted() {
-        return membersFile.namesThisMember(membersFile.read());
     }
 }

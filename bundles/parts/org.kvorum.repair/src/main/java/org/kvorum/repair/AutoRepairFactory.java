@@ -19,6 +19,7 @@ public final class AutoRepairFactory implements RepairFactory {
     public Repair open(
             MemberSettings settings, Environment environment, MembershipFactory memberships, Metrics metrics) {
         var journal = new Journal(settings, environment, metrics);
-        return new AutoRepair(new Context(settings, environment, metrics, journal), memberships);
+        var state = new RepairStateFile(environment.disk(), settings);
+        return new AutoRepair(new Context(settings, environment, metrics, journal, state), memberships);
     }
 }

@@ -7,7 +7,8 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.Metrics;
 
 /** The things that all parts of a member's repair use. */
-record Context(MemberSettings settings, Environment environment, Metrics metrics, Journal journal) {
+record Context(
+        MemberSettings settings, Environment environment, Metrics metrics, Journal journal, RepairStateFile state) {
     /** Returns the monotonic time. */
     long nanos() {
         return environment.ticker().nanos();

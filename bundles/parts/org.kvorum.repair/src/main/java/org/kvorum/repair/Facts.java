@@ -6,11 +6,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.Recovered;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerCall;
 
 /**
@@ -31,47 +35,48 @@ record Facts(
         Instant now,
         Duration waited) {
     /**
-     * The idle member.
+     * The recovering member.
      *
      * @param urls its advertised peer URLs
-     * @param founder whether it may found a cluster
      * @param mayBeAlone whether it has not just run beside other members
-     * @param wanted whether {@code --members-file} names it
-     * @param damage {@code null} if it has no data
-     * @param memberId the id in its log; 0 unless only its store is damaged
-     * @param rebuilds the earlier repairs of its store
-     * @param vainRebuilds how many of them were tried since it last ran
+     * @param listed the members in {@code --members-file}
+     * @param damage {@code null} if it has no data, and never had any
      */
     record Self(
             String name,
             List<String> urls,
-            boolean founder,
+            Flags flags,
             boolean mayBeAlone,
-            boolean wanted,
+            List<MemberInfo> listed,
             long learnersMax,
             @Nullable Damage damage,
-            long memberId,
-            Streak rebuilds,
-            int vainRebuilds) {}
+            Data data) {
+        /** Returns whether {@code --members-file} names it. */
+        boolean wanted() {
+            return MembersFile.has(listed, urls);
+        }
+    }
+
+    /**
+     * What its data directory shows.
+     *
+     * @param clusterId the cluster that it belongs to; 0 if that is unknown
+     * @param memberId the member that its data belongs to; 0 if that is unknown, or the data is quarantined
+     * @param keepsId whether only the store is corrupt
+     * @param freeBytes the free space of its disk
+     */
+    record Data(long clusterId, long memberId, boolean keepsId, long freeBytes, RepairState state) {}
 
     /**
      * The steps that this recovery has taken.
      *
-     * @param foundingTerm the term for {@link Recovered.Found} once all founders were seen without history; else 0
-     * @param lingered the time since then
+     * @param nanos the monotonic time
+     * @param salt for the cluster ID, if this member chooses it
      * @param agreeing the members that have the hash of the majority; {@code null} if there is no recent comparison
-     * @param left the member whose removal it has proposed
-     * @param announcedId the id that it has proposed to start under; else 0
      * @param backup what it has last seen in the target
      */
     record Progress(
-            long foundingTerm,
-            Duration lingered,
-            Turn turn,
-            @Nullable Set<Long> agreeing,
-            @Nullable MemberInfo left,
-            long announcedId,
-            Backup backup) {}
+            Phase phase, long nanos, long salt, @Nullable Set<Long> agreeing, Backup backup) {}
 
     /** Whether there is a backup that the cluster is to be restored from. */
     enum Backup {
@@ -82,11 +87,20 @@ record Facts(
         FOUND
     }
 
-    /** Only one member is repaired at a time. A member first claims the turn, and then looks whether another has. */
-    enum Turn {
-        NONE,
-        CLAIMED,
-        HELD
+    /** Returns the clusters that peers belong to, or are about to bootstrap. */
+    SortedSet<Long> clusterIds() {
+        return Stream.concat(
+                        calls.stream().map(PeerCall::clusterId), peers.stream().map(Peer::clusterId))
+                .filter(id -> id != 0)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns what the members of a cluster report about it. */
+    Stream<RepairReport.Cluster> views(long clusterId) {
+        return peers.stream()
+                .flatMap(peer -> Stream.ofNullable(peer.report()))
+                .map(RepairReport::cluster)
+                .filter(view -> view.id() == clusterId);
     }
 
     Optional<Peer> peerAt(List<String> urls) {

@@ -11,6 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Futures;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.Member;
 import org.kvorum.api.member.MemberInfo;
@@ -18,7 +20,10 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.RangeRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,13 +48,7 @@ final class HashCheck implements Duty {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
     private static final Duration PAUSE_MAX = Duration.ofHours(6);
 
-    /** The hash of a store without keys changes while it is compacted. So a difference must be seen several times. */
-    private static final int SIGHTINGS = 3;
-
-    private static final Duration SECOND_LOOK = Duration.ofSeconds(1);
-
-    /** The revision is read a moment after the index, so the two must disagree for this many rounds. */
-    private static final int ROUNDS_APART = 10;
+    private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** The results of a comparison. */
     enum Verdict {
@@ -65,30 +64,17 @@ final class HashCheck implements Duty {
         SPLIT
     }
 
-    private static final Set<Verdict> DOUBTS = Set.of(Verdict.THIS_DIFFERS, Verdict.DISPUTED, Verdict.SPLIT);
-
     private final Context context;
     private final SupervisedMember supervised;
     private final Member member;
+
+    private volatile Trust trust = new Trust.Unverified(0);
+    private volatile boolean alone;
+
+    // These fields belong to the loop.
     private long dueNanos;
     private boolean comparing;
-    private Verdict last = Verdict.UNKNOWN;
-    private int sightings;
-    private int roundsApart;
     private boolean alarmed;
-    private boolean everCompared;
-
-    /** The revision at which members differ, until a majority has confirmed this member there or later; else 0. */
-    private long disputedRevision;
-
-    private long disputedNanos;
-
-    /** An older revision, of a member that is behind, at which the dispute could not be decided. */
-    private long triedRevision;
-
-    private volatile boolean alone;
-    private volatile boolean trusted;
-    private volatile boolean confirmed;
 
     HashCheck(Context context, SupervisedMember supervised) {
         this.context = context;
@@ -121,31 +107,36 @@ final class HashCheck implements Duty {
 
     /** Returns whether a majority is at the same entry as this member, but at another revision. Pure. */
     static boolean isApart(Situation now) {
-        var own = now.status();
-        return now.voters().stream()
-                .flatMap(voter -> Stream.ofNullable(now.reports().get(voter.id())))
-                .filter(report -> report.appliedIndex() == own.appliedIndex() && report.revision() != own.revision())
-                .collect(Collectors.groupingBy(RepairReport::revision, Collectors.counting()))
-                .values()
-                .stream()
-                .anyMatch(count -> now.quorum() <= count);
+        var own = Objects.requireNonNull(now.reports().get(now.ownId())).data();
+        return own.exact()
+                && now.voters().stream()
+                        .flatMap(voter -> Stream.ofNullable(now.reports().get(voter.id())))
+                        .filter(report -> report.cluster().id() == now.status().clusterId())
+                        .map(RepairReport::data)
+                        .filter(data -> data.exact()
+                                && data.appliedIndex() == own.appliedIndex()
+                                && data.revision() != own.revision())
+                        .collect(Collectors.groupingBy(RepairReport.Data::revision, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .anyMatch(count -> now.quorum() <= count);
     }
 
     /** See {@link RepairReport#confirmed}. Any thread. */
     boolean isConfirmed() {
-        return confirmed;
+        return trust instanceof Trust.Trusted trusted && trusted.confirmed();
     }
 
     /** See {@link Repair#isTrusted}. Any thread. */
     boolean isTrusted() {
-        return trusted || alone;
+        return trust instanceof Trust.Trusted || alone;
     }
 
     @Override
     public void round(Situation now) {
         alone = now.isLeader() && now.members().size() == 1;
-        roundsApart = isApart(now) ? roundsApart + 1 : 0;
-        if (roundsApart == ROUNDS_APART) {
+        if (!(trust instanceof Trust.Differs) && isApart(now)) {
+            trust = new Trust.Differs();
             supervised.differs("after log index " + now.status().appliedIndex() + ", this member is at revision "
                     + now.status().revision() + ", and the majority is not");
         }
@@ -181,13 +172,13 @@ final class HashCheck implements Duty {
     private long revisionOf(List<MemberInfo> asked, Situation now) {
         var revisions = asked.stream()
                 .flatMap(each -> Stream.ofNullable(now.reports().get(each.id())))
-                .map(RepairReport::revision)
+                .map(report -> report.data().revision())
                 .sorted()
                 .toList();
-        if (disputedRevision != 0 && revisions.get(0) != triedRevision) {
+        if (trust instanceof Trust.Disputed dispute && revisions.get(0) != dispute.triedRevision()) {
             return revisions.get(0);
         }
-        if (last == Verdict.UNKNOWN && 0 < sightings) {
+        if (0 < trust.unknown()) {
             return 0;
         }
         return Math.min(now.status().revision(), revisions.get(Math.max(0, revisions.size() - now.quorum())));
@@ -195,33 +186,34 @@ final class HashCheck implements Duty {
 
     private void compared(Hashes hashes, long revision, Situation then) {
         var voters = then.voters().stream().map(MemberInfo::id).collect(Collectors.toSet());
-        var verdict = judge(hashes, then.ownId(), voters);
-        sightings = verdict == last ? sightings + 1 : 1;
-        last = verdict;
+        var own = hashes.byMember().get(then.ownId());
+        var judged = judge(hashes, then.ownId(), voters);
+        var verdict = judged == Verdict.AGREED || (own != null && isStable(own)) ? judged : Verdict.UNKNOWN;
+        long hashed = own == null ? revision : own.hashRevision();
+        var before = trust;
+        trust = before.after(verdict, hashed, context.nanos());
         comparing = false;
-        boolean certain = verdict == Verdict.AGREED || SIGHTINGS <= sightings;
-        if (certain) {
-            var own = hashes.byMember().get(then.ownId());
-            settle(verdict, own == null ? revision : own.hashRevision());
-        }
-        trusted = everCompared && disputedRevision == 0 && !DOUBTS.contains(verdict);
-        confirmed = trusted && verdict == Verdict.AGREED;
         var took = Duration.ofNanos(context.nanos() - then.nanos());
-        var pause = disputedRevision == 0
-                ? pause(took, then.members().size())
-                : SECOND_LOOK.plus(took).plus(took);
-        dueNanos = context.nanos() + (certain ? pause : SECOND_LOOK).toNanos();
-        if (disputedRevision != 0 && DISPUTE_MAX.toNanos() < context.nanos() - disputedNanos) {
-            raise(
-                    0,
-                    "at revision " + disputedRevision
-                            + ", members have different keys, and no majority says which are right");
+        boolean retry = 0 < trust.unknown() && trust.unknown() < Trust.UNKNOWN_MAX;
+        dueNanos = context.nanos() + (retry ? RETRY : pause(took, then.members().size())).toNanos();
+        if (trust instanceof Trust.Disputed dispute) {
+            dueNanos = context.nanos() + RETRY.plus(took).plus(took).toNanos();
+            if (!(before instanceof Trust.Disputed)) {
+                LOG.atError()
+                        .addKeyValue("revision", hashed)
+                        .log(
+                                "this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
+            } else if (DISPUTE_MAX.toNanos() < context.nanos() - dispute.sinceNanos()) {
+                raise(
+                        0,
+                        "at revision " + dispute.revision()
+                                + ", members have different keys, and no majority says which are right");
+            }
         }
-        if (!certain || verdict == Verdict.DISPUTED || verdict == Verdict.UNKNOWN) {
+        if (verdict == Verdict.DISPUTED || verdict == Verdict.UNKNOWN) {
             return;
         }
-        var at = "at revision "
-                + Objects.requireNonNull(hashes.byMember().get(then.ownId())).hashRevision();
+        var at = "at revision " + hashed;
         switch (verdict) {
             case THIS_DIFFERS -> supervised.differs(at + ", the keys of this member differ from those of the majority");
             case SPLIT -> raise(0, at + ", no majority of the members has the same keys");
@@ -235,21 +227,18 @@ final class HashCheck implements Duty {
         }
     }
 
-    /** Begins or ends a dispute. An agreement about an older revision does not end it. */
-    private void settle(Verdict verdict, long revision) {
-        everCompared = true;
-        if (revision < disputedRevision) {
-            triedRevision = revision;
-        } else if (verdict == Verdict.AGREED || verdict == Verdict.OTHERS_DIFFER) {
-            disputedRevision = 0;
-        } else if (disputedRevision == 0 && (verdict == Verdict.DISPUTED || verdict == Verdict.SPLIT)) {
-            disputedRevision = revision;
-            disputedNanos = context.nanos();
-            LOG.atError()
-                    .addKeyValue("revision", revision)
-                    .log(
-                            "this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
+    /**
+     * Returns whether healthy members must have this hash. If no key exists at its revision, etcd's hash includes the
+     * compacted records that a member has not deleted yet. Blocks.
+     */
+    private boolean isStable(KvHash.Value hash) {
+        if (hash.compactRevision() <= 0) {
+            return true;
         }
+        var all = KeyRange.prefix(Bytes.EMPTY);
+        var count = new RangeRequest(
+                all.key(), all.rangeEnd(), 0, hash.hashRevision(), 0, 0, true, false, true, 0, 0, 0, 0);
+        return member.keys().store().range(count) instanceof RangeResult.Rows rows && 0 < rows.count();
     }
 
     private Duration pause(Duration took, int members) {
@@ -282,7 +271,7 @@ final class HashCheck implements Duty {
 
     /** Ends the alarm about this member; and when all voters agree, those about no member that exists. */
     private void disarm(Set<Long> agreeing, Situation then) {
-        if (disputedRevision != 0) {
+        if (!(trust instanceof Trust.Trusted)) {
             return;
         }
         boolean all = then.voters().stream().allMatch(voter -> agreeing.contains(voter.id()));

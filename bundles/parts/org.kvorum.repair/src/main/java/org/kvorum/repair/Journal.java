@@ -37,6 +37,10 @@ final class Journal {
         this.file = directory.resolve("repairs");
         this.actions =
                 metrics.counter("kvorum_repair_actions_total", "The number of actions of --auto-repair.", "action");
+    }
+
+    /** Reads the history of the data directory, which may be another one now. Blocks. */
+    synchronized void reload() {
         try {
             if (environment.disk().exists(file)) {
                 history = SmallFiles.read(environment.disk(), file)

@@ -4,7 +4,7 @@ package org.kvorum.repair;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.env.Futures;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.repair.SupervisedMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,17 +44,21 @@ final class OwnRecovery implements Duty {
     }
 
     /** Returns whether a member is a learner that is to promote itself. */
-    static boolean isCatchingUp(Member member) {
-        return RepairId.of(member.memberId(), member.clusterId())
-                        .filter(RepairId::votes)
-                        .isPresent()
-                && member.cluster().members().stream()
-                        .noneMatch(each -> each.id() == member.memberId() && !each.learner());
+    static boolean isCatchingUp(Context context, SupervisedMember supervised) {
+        long id = supervised.member().memberId();
+        var membership = supervised.membership();
+        var mark =
+                membership.replacements().getOrDefault(id, context.state().get().replacement());
+        return mark != null
+                && mark.voter()
+                && membership.member(id).map(MemberInfo::learner).orElse(true);
     }
 
     private void promoteIfDue(Situation now) {
         var member = supervised.member();
-        if (promoting || !isCatchingUp(member) || now.members().stream().noneMatch(each -> each.id() == now.ownId())) {
+        if (promoting
+                || !isCatchingUp(context, supervised)
+                || now.members().stream().noneMatch(each -> each.id() == now.ownId())) {
             return;
         }
         promoting = true;

@@ -62,9 +62,11 @@ record Peer(List<String> urls, @Nullable RepairReport report, PeerClient.@Nullab
         return list == null ? List.of() : list.members();
     }
 
-    /** Returns the id of its cluster; 0 if it does not run. */
+    /** Returns the id of its cluster, or of the one that it is about to bootstrap; else 0. */
     long clusterId() {
-        return list == null ? 0 : list.clusterId();
+        return list != null
+                ? list.clusterId()
+                : report == null ? 0 : report.cluster().id();
     }
 
     static boolean hasStarted(MemberInfo member) {

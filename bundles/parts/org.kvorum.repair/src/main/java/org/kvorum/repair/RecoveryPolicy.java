@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.repair.Recovered;
 
 /**
@@ -19,6 +21,7 @@ import org.kvorum.api.repair.Recovered;
  * <p>The rules, with their reasons in docs/internals/decisions/0013:
  *
  * <ol>
+ *   <li>The member must prove that it belongs to the cluster: {@link IdentityPolicy}.
  *   <li>Nothing is changed unless a majority of the voters, without this one, is healthy and has the same hash.
  *   <li>A member touches an id only if that majority calls this very process under it.
  *   <li>A member without its log takes only an id that has never started, and records its start first.
@@ -31,6 +34,7 @@ final class RecoveryPolicy {
 
     private final Facts facts;
     private final Facts.Self self;
+    private final Peer source;
     private final long clusterId;
     private final List<MemberInfo> members;
 
@@ -42,6 +46,7 @@ final class RecoveryPolicy {
     private RecoveryPolicy(Facts facts, Peer witness) {
         this.facts = facts;
         this.self = facts.self();
+        this.source = witness;
         this.clusterId = witness.clusterId();
         this.members = witness.members();
         this.own = members.stream()
@@ -54,7 +59,7 @@ final class RecoveryPolicy {
         var healthy = otherVoters().stream().filter(this::isHealthy).toList();
         long revision = healthy.stream()
                 .flatMap(member -> reportOf(member).stream())
-                .mapToLong(RepairReport::revision)
+                .mapToLong(report -> report.data().revision())
                 .min()
                 .orElse(0);
         this.majority = new Step.Majority(clusterId, healthy, voters() / 2 + 1, revision);
@@ -62,17 +67,20 @@ final class RecoveryPolicy {
 
     static Step decide(Facts facts) {
         var damage = facts.self().damage();
-        if (damage == null) {
+        if (damage == null && facts.self().data().clusterId() == 0) {
             var founding = FoundingPolicy.decide(facts);
             if (founding.isPresent()) {
                 return founding.get();
             }
         }
+        var conflict = IdentityPolicy.conflict(facts);
+        if (conflict.isPresent()) {
+            return blocked(conflict.get());
+        }
+        long dataCluster = facts.self().data().clusterId();
         var witness = facts.peers().stream()
-                .filter(peer -> !peer.members().isEmpty())
-                .max(Comparator.<Peer, Boolean>comparing(
-                                peer -> facts.calls().stream().anyMatch(call -> call.clusterId() == peer.clusterId()))
-                        .thenComparing(Peer::current));
+                .filter(peer -> !peer.members().isEmpty() && (dataCluster == 0 || dataCluster == peer.clusterId()))
+                .max(Comparator.comparing(Peer::current));
         if (witness.isPresent()) {
             return new RecoveryPolicy(facts, witness.get()).decide();
         }
@@ -93,37 +101,63 @@ final class RecoveryPolicy {
         if (listed == null) {
             return join();
         }
-        if (self.memberId() == listed.id() && self.vainRebuilds() < VAIN_REBUILDS_MAX) {
+        var objection = IdentityPolicy.objection(facts, source, listed);
+        if (objection.isPresent()) {
+            return blocked(objection.get());
+        }
+        var state = self.data().state();
+        boolean isOwnId = self.data().memberId() == listed.id();
+        if (isOwnId && isRemoved()) {
+            return source.current()
+                    ? blocked("one member says that this member was removed, and others still list it; there may be two"
+                            + " clusters with one ID, as after --force-new-cluster. Stop the members of the wrong one")
+                    : waitFor(facts, "waiting for a quorum that confirms the removal of this member");
+        }
+        if (isOwnId && self.data().keepsId() && state.vainRebuilds() < VAIN_REBUILDS_MAX) {
             // Only the leader can keep the entries that follow its database until this member asks for them.
-            var source = agreeing()
+            var sender = agreeing()
                     .filter(member -> reportOf(member).isPresent())
                     .max(Comparator.comparing(
                             member -> reportOf(member).orElseThrow().leads()));
-            if (source.isPresent()
-                    || self.vainRebuilds() == 0
+            if (sender.isPresent()
+                    || state.vainRebuilds() == 0
                     || facts.progress().agreeing() == null) {
-                return obstacle(listed, self.rebuilds(), false)
-                        .orElseGet(() -> source.<Step>map(Step.Fetch::new).orElseGet(Step.Replay::new));
+                return obstacle(listed, state.rebuilds(), false)
+                        .orElseGet(() -> sender.<Step>map(Step.Fetch::new).orElseGet(Step.Replay::new));
             }
         }
-        if (listed.id() == facts.progress().announcedId() && Peer.hasStarted(listed)) {
+        if (facts.progress().phase().equals(new Phase.Announced(listed.id())) && Peer.hasStarted(listed)) {
             return new Step.Start(new Recovered.Join(listed.id(), clusterId, members));
         }
-        if (listed.id() == self.memberId() || Peer.hasStarted(listed)) {
-            return obstacle(listed, streakOf(listed), true).orElseGet(() -> new Step.Leave(majority, listed));
+        if (isOwnId || Peer.hasStarted(listed)) {
+            return obstacle(listed, streakOf(listed), true).orElseGet(() -> leave(listed));
         }
         if (isNeededForAMajority(listed)) {
             return new Step.Start(new Recovered.Join(listed.id(), clusterId, members));
         }
         if (mayHaveAnOpenVote(listed)) {
-            return obstacle(listed, Streak.NONE, true).orElseGet(() -> new Step.Leave(majority, listed));
+            return obstacle(listed, Streak.NONE, true).orElseGet(() -> leave(listed));
         }
         return withoutMajority().or(() -> notCalled(listed)).orElseGet(() -> new Step.Announce(majority, listed.id()));
     }
 
+    private boolean isRemoved() {
+        var damage = self.damage();
+        return damage != null && damage.part() == Damage.Part.MEMBERSHIP;
+    }
+
+    private Step leave(MemberInfo old) {
+        return new Step.Leave(majority, old, successorOf(old));
+    }
+
+    private Replacement successorOf(MemberInfo old) {
+        return new Replacement(isToVote(old), streakOf(old).plus(facts.now()).repairs(), facts.now());
+    }
+
     /**
      * Returns whether a candidate may still count a vote of this id. A founder, which has its name from the beginning,
-     * votes before the list shows its start. Only a member that follows a leader, or is idle, is surely no candidate.
+     * votes before the list shows its start. Only a member that follows a leader, or takes no part in Raft, is surely
+     * no candidate.
      */
     private boolean mayHaveAnOpenVote(MemberInfo listed) {
         return !listed.name().isEmpty()
@@ -131,31 +165,32 @@ final class RecoveryPolicy {
                         .anyMatch(other -> !isHealthy(other)
                                 && facts.peerAt(other.peerUrls())
                                         .filter(peer -> peer.report() != null
-                                                && peer.members().isEmpty())
+                                                && peer.report().term() == 0)
                                         .isEmpty());
     }
 
     /** The address is not in the list: the member has left to be replaced, is wanted, or has no business here. */
     private Step join() {
-        var vacancy = Stream.concat(
-                        Stream.ofNullable(facts.progress().left()),
-                        vacancies().filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls())))
+        var vacancy = vacancies()
+                .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls()))
                 .findFirst();
-        if (vacancy.isEmpty() && !self.wanted()) {
-            return withoutMajority()
-                    .orElseGet(() -> waitFor(
-                            facts,
-                            "the cluster has no member at " + String.join(",", self.urls())
+        var state = self.data().state();
+        // Members of etcd keep no vacancy.
+        var mark = vacancy.map(this::successorOf)
+                .or(() -> Optional.ofNullable(state.vacant() ? state.replacement() : null));
+        if (mark.isEmpty() && !self.wanted()) {
+            return isRemoved() && source.current()
+                    ? new Step.Start(new Recovered.Removed())
+                    : withoutMajority()
+                            .orElseGet(() -> blocked("the cluster has no member at " + String.join(",", self.urls())
                                     + "; if it should have one, run member add, or name it in --members-file"));
         }
-        var id = new RepairId(
-                vacancy.map(gone -> RepairId.isToVote(gone, clusterId)).orElse(true),
-                vacancy.map(gone -> streakOf(gone).plus(facts.now()).repairs()).orElse(0),
-                facts.now());
         var urls = vacancy.map(MemberInfo::peerUrls).orElse(self.urls());
-        var learner =
-                new MemberInfo(id.toId(clusterId), "", urls.stream().sorted().toList(), List.of(), true);
-        return obstacle(null, Streak.NONE, true).orElseGet(() -> new Step.Add(majority, learner));
+        return IdentityPolicy.objection(facts, source, vacancy.orElse(null))
+                .map(RecoveryPolicy::blocked)
+                .or(() -> obstacle(null, Streak.NONE, true))
+                .orElseGet(() -> new Step.Add(
+                        majority, urls.stream().sorted().toList(), mark.orElse(new Replacement(true, 0, facts.now()))));
     }
 
     /**
@@ -172,6 +207,7 @@ final class RecoveryPolicy {
         return withoutMajority()
                 .or(() -> listed == null ? Optional.empty() : notCalled(listed))
                 .or(() -> heldBack(streak))
+                .or(this::withoutSpace)
                 .or(this::withoutTurn)
                 .or(() -> asLearner ? withoutPlace() : Optional.empty())
                 .or(this::withoutAgreement);
@@ -196,7 +232,7 @@ final class RecoveryPolicy {
     }
 
     private Optional<Step> heldBack(Streak streak) {
-        return facts.progress().turn() == Facts.Turn.NONE && streak.holdsBack(facts.now(), facts.waited())
+        return !wantsTurn() && streak.holdsBack(facts.now(), facts.waited())
                 ? Optional.of(new Step.Wait(
                         State.HELD_BACK,
                         "this member was repaired " + streak.repairs()
@@ -205,18 +241,37 @@ final class RecoveryPolicy {
                 : Optional.empty();
     }
 
+    private boolean wantsTurn() {
+        var phase = facts.progress().phase();
+        return phase instanceof Phase.Claiming || phase instanceof Phase.Repairing;
+    }
+
+    /** A transfer that cannot succeed would load its sender, and fill the disk that the WAL needs. */
+    private Optional<Step> withoutSpace() {
+        long needed = majority.healthy().stream()
+                .flatMap(member -> reportOf(member).stream())
+                .mapToLong(report -> report.data().sizeBytes())
+                .max()
+                .orElse(0);
+        return wantsTurn() || needed <= self.data().freeBytes()
+                ? Optional.empty()
+                : Optional.of(blocked("a repair needs " + needed
+                        + " bytes of free space for the database of another member, but the disk has "
+                        + self.data().freeBytes() + "; free some space, or enlarge the volume"));
+    }
+
     /** Of two members that claim the turn at once, the one with the higher address gives way. */
     private Optional<Step> withoutTurn() {
-        var turn = facts.progress().turn();
+        var phase = facts.progress().phase();
         var rivals = facts.peers().stream()
                 .filter(peer -> peer.reports(State.REPAIRING) && (own == null || !peer.isAt(own.peerUrls())))
                 .map(peer -> Collections.min(peer.urls()))
                 .sorted()
                 .toList();
-        if (turn == Facts.Turn.HELD || rivals.isEmpty()) {
+        if (phase instanceof Phase.Repairing || rivals.isEmpty()) {
             return Optional.empty();
         }
-        return turn == Facts.Turn.CLAIMED && Collections.min(self.urls()).compareTo(rivals.get(0)) < 0
+        return phase instanceof Phase.Claiming && Collections.min(self.urls()).compareTo(rivals.get(0)) < 0
                 ? Optional.of(new Step.Claim())
                 : waitingFor(rivals.get(0));
     }
@@ -227,9 +282,9 @@ final class RecoveryPolicy {
 
     private Stream<MemberInfo> vacancies() {
         return facts.peers().stream()
-                .filter(Peer::current)
+                .filter(peer -> peer.current() && peer.clusterId() == clusterId)
                 .flatMap(peer -> Stream.ofNullable(peer.report()))
-                .flatMap(report -> report.vacancies().stream());
+                .flatMap(report -> report.cluster().vacancies().stream());
     }
 
     private Optional<Step> withoutPlace() {
@@ -239,9 +294,7 @@ final class RecoveryPolicy {
         // A member in the middle of its replacement goes first, also if it has lost its turn by a restart.
         var midway = Stream.concat(
                         own != null && !own.learner() ? vacancies() : Stream.empty(),
-                        learners.stream()
-                                .filter(member -> RepairId.isToVote(member, clusterId))
-                                .filter(member -> own == null || !own.learner()))
+                        learners.stream().filter(this::isToVote).filter(member -> own == null || !own.learner()))
                 .filter(member -> facts.peerAt(member.peerUrls()).isPresent())
                 .findFirst();
         if (midway.isPresent()) {
@@ -259,7 +312,7 @@ final class RecoveryPolicy {
             return waiting(
                     "no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
         }
-        if (facts.progress().turn() == Facts.Turn.NONE) {
+        if (!wantsTurn()) {
             return Optional.of(new Step.Claim());
         }
         return agreeing().count() < majority.quorum() ? Optional.of(new Step.Compare(majority)) : Optional.empty();
@@ -297,9 +350,24 @@ final class RecoveryPolicy {
                 .count();
     }
 
+    /** Members of etcd keep no marks; the state file has that of this member, unless its disk was lost. */
+    private Optional<Replacement> markOf(MemberInfo member) {
+        var state = self.data().state();
+        return facts.views(clusterId)
+                .flatMap(view -> Stream.ofNullable(view.replacements().get(member.id())))
+                .findFirst()
+                .or(() -> Optional.ofNullable(state.replacement())
+                        .filter(mark -> member.equals(own) && (state.vacant() || state.memberId() == member.id())));
+    }
+
+    /** Returns whether a member has a vote, or is on its way to one. */
+    private boolean isToVote(MemberInfo member) {
+        return !member.learner() || markOf(member).filter(Replacement::voter).isPresent();
+    }
+
     private Streak streakOf(MemberInfo member) {
-        return RepairId.of(member.id(), clusterId)
-                .map(id -> new Streak(id.repairs(), id.time()))
+        return markOf(member)
+                .map(mark -> new Streak(mark.repairs(), mark.time()))
                 .orElse(Streak.NONE);
     }
 
@@ -318,6 +386,10 @@ final class RecoveryPolicy {
                 .sorted()
                 .toList();
         return names.isEmpty() ? "none" : String.join(", ", names);
+    }
+
+    private static Step blocked(String reason) {
+        return new Step.Wait(State.BLOCKED, reason);
     }
 
     private Optional<Step> waiting(String reason) {

@@ -46,7 +46,7 @@ final class SlowLeaderPolicy {
 
     private static boolean isAvailable(@Nullable RepairReport report, long committed) {
         return report != null
-                && committed <= report.appliedIndex()
+                && committed <= report.data().appliedIndex()
                 && !report.upkeep().resting();
     }
 

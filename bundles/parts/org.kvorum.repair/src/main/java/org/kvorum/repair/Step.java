@@ -5,6 +5,7 @@ import java.util.List;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.repair.Recovered;
 
 /** The next thing that an idle member does. */
@@ -15,8 +16,8 @@ sealed interface Step {
     /** Ends the start, because no repair will ever be possible. */
     record Refuse(String reason) implements Step {}
 
-    /** Tells the other founders that it is about to found the cluster. */
-    record Convince(long term) implements Step {}
+    /** Tells the other initial members that it is about to bootstrap the cluster with this ID. */
+    record Convince(long term, long clusterId) implements Step {}
 
     /** Finds out whether the target has a backup. */
     record FindBackup() implements Step {}
@@ -30,22 +31,28 @@ sealed interface Step {
     /** Takes the turn, and compares the hashes of the healthy members. */
     record Compare(Majority majority) implements Step {}
 
-    /** Replaces its store by the database of another member. */
-    record Fetch(MemberInfo source) implements Step {}
+    /** A step that changes files or members. */
+    sealed interface Change extends Step {}
 
-    /** Sets its store aside, so that the start builds a new one from the log. */
-    record Replay() implements Step {}
+    /** Requests the database of another member. */
+    record Fetch(MemberInfo source) implements Change {}
 
-    /** Sets all its data aside, and proposes to remove its old id. */
-    record Leave(Majority majority, MemberInfo old) implements Step {}
+    /** Replaces its store by the database that has arrived. */
+    record Install() implements Change {}
 
-    /** Sets all its data aside, and proposes to add a learner at its address. */
-    record Add(Majority majority, MemberInfo learner) implements Step {}
+    /** Quarantines its store, so that the start builds a new one from the log. */
+    record Replay() implements Change {}
 
-    /** Sets all its data aside, and proposes to record that it has started under an id. */
-    record Announce(Majority majority, long id) implements Step {}
+    /** Quarantines all its data, and proposes to remove its old id. */
+    record Leave(Majority majority, MemberInfo old, Replacement mark) implements Change {}
 
-    /** Starts. */
+    /** Quarantines all its data, and proposes to add a learner at these URLs. */
+    record Add(Majority majority, List<String> urls, Replacement mark) implements Change {}
+
+    /** Quarantines all its data, and proposes to record that it has started under an id. */
+    record Announce(Majority majority, long id) implements Change {}
+
+    /** Ends the recovery. */
     record Start(Recovered how) implements Step {}
 
     /**

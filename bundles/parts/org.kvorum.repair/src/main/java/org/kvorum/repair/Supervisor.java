@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -21,9 +23,13 @@ import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.api.telemetry.Metrics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Collects the reports of the other members, and gives each duty of a running member its turn. */
 final class Supervisor {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final Duration QUARANTINE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration ROUND = Duration.ofMillis(500);
 
     /** The time for an answer. A report is forgotten when the next request for it has failed. */
@@ -35,6 +41,7 @@ final class Supervisor {
     private final List<Duty> duties;
     private final Supplier<Upkeep> upkeep;
     private final BooleanSupplier confirmed;
+    private final long token;
     private final Metrics.Gauge states;
 
     // These fields belong to the loop.
@@ -42,13 +49,16 @@ final class Supervisor {
     private final Set<Long> asked = new HashSet<>();
 
     private volatile Map<Long, RepairReport> reports = Map.of();
+    private volatile List<String> quarantined = List.of();
 
     Supervisor(
             Context context,
             SupervisedMember supervised,
             List<Duty> duties,
             Supplier<Upkeep> upkeep,
-            BooleanSupplier confirmed) {
+            BooleanSupplier confirmed,
+            long token) {
+        this.token = token;
         this.confirmed = confirmed;
         this.context = context;
         this.supervised = supervised;
@@ -64,7 +74,26 @@ final class Supervisor {
     }
 
     void start() {
+        supervised.loop().execute(this::listQuarantine);
         supervised.loop().schedule(ROUND, this::round);
+    }
+
+    /** Nothing is quarantined while the member runs, so this only waits for an operator to delete what there is. */
+    private void listQuarantine() {
+        try {
+            quarantined = supervised.quarantined().stream().map(Path::toString).toList();
+            if (quarantined.isEmpty()) {
+                return;
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("cannot list the quarantined data");
+        }
+        supervised.loop().schedule(QUARANTINE_INTERVAL, this::listQuarantine);
+    }
+
+    /** See {@link RepairStatus#quarantined}. Any thread. */
+    List<String> quarantined() {
+        return quarantined;
     }
 
     /** Returns the reports of the last round. Any thread. */
@@ -90,8 +119,11 @@ final class Supervisor {
     }
 
     private RepairReport report(MemberStatus status, boolean blank) {
+        // The revision was read after the index. If nothing later is committed even now, it belongs to that index.
+        boolean exact = member.status().committedIndex() == status.appliedIndex();
+        var membership = supervised.membership();
         var fault = member.fault();
-        var state = OwnRecovery.isCatchingUp(member) ? State.REPAIRING : State.HEALTHY;
+        var state = OwnRecovery.isCatchingUp(context, supervised) ? State.REPAIRING : State.HEALTHY;
         return new RepairReport(
                 status.memberId(),
                 fault.map(found -> found.damaged() ? State.DAMAGED : State.STALLED)
@@ -99,11 +131,15 @@ final class Supervisor {
                 fault.map(MemberFault::reason).orElse(state == State.REPAIRING ? "catching up as a learner" : ""),
                 status.term(),
                 blank,
-                status.appliedIndex(),
-                status.revision(),
+                new RepairReport.Data(status.appliedIndex(), status.revision(), exact, status.dbSizeInUseBytes()),
                 status.leader() == status.memberId(),
                 confirmed.getAsBoolean(),
-                supervised.vacancies(),
+                new RepairReport.Cluster(
+                        status.clusterId(),
+                        token,
+                        membership.vacancies(),
+                        membership.replacements(),
+                        membership.forcedOut()),
                 upkeep.get());
     }
 
@@ -123,7 +159,7 @@ final class Supervisor {
             }
         }
         // Nobody else calls a vacant address, and the member there may know of no other: it would found a cluster.
-        supervised.vacancies().forEach(this::ask);
+        supervised.membership().vacancies().forEach(this::ask);
         others.keySet().retainAll(known.keySet());
         show(reports, 0, known);
         show(known, 1, reports);

@@ -70,7 +70,7 @@ final class Survey {
         var known = peers.stream()
                 .flatMap(peer -> Stream.concat(
                         peer.members().stream(),
-                        Stream.ofNullable(peer.report()).flatMap(report -> report.vacancies().stream())))
+                        Stream.ofNullable(peer.report()).flatMap(report -> report.cluster().vacancies().stream())))
                 .filter(other -> callers.stream().noneMatch(call -> call.to() == other.id()));
         var seen = new HashSet<>(context.settings().get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         var addresses = new ArrayList<List<String>>();

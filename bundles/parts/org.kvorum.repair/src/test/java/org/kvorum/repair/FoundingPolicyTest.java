@@ -17,7 +17,7 @@ import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.transport.PeerClient;
 
-/** The decisions about {@code --restore-if-empty}, of an empty one of the founders m1, m2 and m3. */
+/** The decisions about a bootstrap and {@code --restore-if-empty}, of an empty one of the founders m1, m2 and m3. */
 final class FoundingPolicyTest {
     private static final InitialCluster FOUNDERS = new InitialCluster(77, List.of(founder(2), founder(1), founder(3)));
 
@@ -35,7 +35,12 @@ final class FoundingPolicyTest {
                     UNKNOWN | self      | blank     | blank     | FindBackup
                     UNKNOWN | self      | blank     | silent    | waiting for m3
                     UNKNOWN | self      | data      | data      | left to the repair
-                    NONE    | self      | blank     | blank     | Convince
+                    NONE    | self      | blank     | blank     | Convince[term=1, clusterId=79]
+                    NONE    | blank     | self      | blank     | waiting until m1 chooses the cluster ID
+                    NONE    | announces | self      | blank     | Convince[term=1, clusterId=99]
+                    NONE    | self      | announces | blank     | Convince[term=1, clusterId=99]
+                    NONE    | self      | blank     | etcd      | Convince[term=1, clusterId=77]
+                    NONE    | self      | announces | etcd      | members of the clusters 4d and 63
                     NONE    | self      | blank     | expecting | see the log of http://m3
                     NONE    | expecting | self      | blank     | see the log of http://m1
                     """)
@@ -48,8 +53,16 @@ final class FoundingPolicyTest {
                 .toList();
 
         var step = FoundingPolicy.decide(new Facts(
-                new Facts.Self(own.name(), own.peerUrls(), true, true, false, 1, null, 0, Streak.NONE, 0),
-                new Facts.Progress(0, Duration.ZERO, Facts.Turn.NONE, null, null, 0, backup),
+                new Facts.Self(
+                        own.name(),
+                        own.peerUrls(),
+                        new Flags(FOUNDERS, 1, false, false, false),
+                        true,
+                        List.of(),
+                        1,
+                        null,
+                        new Facts.Data(0, 0, false, Long.MAX_VALUE, RepairState.NONE)),
+                new Facts.Progress(new Phase.Waiting(), 0, 1, null, backup),
                 FOUNDERS,
                 List.of(),
                 peers,
@@ -61,11 +74,37 @@ final class FoundingPolicyTest {
 
     private static Optional<Peer> peer(List<String> urls, String kind) {
         var list = new PeerClient.MemberList(FOUNDERS.clusterId(), FOUNDERS.members());
-        var running = new RepairReport(9, State.HEALTHY, "", 2, false, 9, 9, false, false, List.of(), Upkeep.NONE);
+        var running = new RepairReport(
+                9,
+                State.HEALTHY,
+                "",
+                2,
+                false,
+                RepairReport.Data.NONE,
+                false,
+                false,
+                RepairReport.Cluster.of(77),
+                Upkeep.NONE);
         return switch (kind) {
             case "blank" -> idle(urls, State.EMPTY, true);
             case "expecting" -> idle(urls, State.EMPTY, false);
             case "founding" -> idle(urls, State.FOUNDING, true);
+            case "announces" ->
+                Optional.of(new Peer(
+                        urls,
+                        new RepairReport(
+                                0,
+                                State.FOUNDING,
+                                "",
+                                0,
+                                true,
+                                RepairReport.Data.NONE,
+                                false,
+                                false,
+                                RepairReport.Cluster.of(99),
+                                Upkeep.NONE),
+                        null,
+                        false));
             case "damaged" -> idle(urls, State.DAMAGED, false);
             case "data" -> Optional.of(new Peer(urls, running, list, false));
             case "etcd" -> Optional.of(new Peer(urls, null, list, false));

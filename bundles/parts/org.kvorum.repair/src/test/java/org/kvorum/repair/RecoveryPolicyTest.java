@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -21,6 +21,7 @@ import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.Upkeep;
 import org.kvorum.api.repair.Recovered;
 import org.kvorum.api.transport.PeerCall;
@@ -29,6 +30,10 @@ import org.kvorum.api.transport.PeerClient;
 /** The decisions of m3, in a cluster of m1, m2 and m3. The simulator runs them with real members. */
 final class RecoveryPolicyTest {
     private static final long CLUSTER = 77;
+    private static final long OTHER_CLUSTER = 1L << 40;
+    private static final long TOKEN = 5;
+    private static final InitialCluster INITIAL = new InitialCluster(CLUSTER, List.of(voter(1), voter(2), voter(3)));
+    private static final Damage REMOVED = new Damage(Damage.Part.MEMBERSHIP, "removed");
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final Damage STORE = new Damage(Damage.Part.STORE, "a page is damaged");
 
@@ -37,20 +42,26 @@ final class RecoveryPolicyTest {
     private final List<MemberInfo> vacancies = new ArrayList<>();
     private List<Integer> callers = List.of(1, 2);
     private @Nullable Damage damage;
-    private int vainRebuilds;
     private boolean wanted;
     private boolean confirmed;
-    private Facts.Turn turn = Facts.Turn.HELD;
+    private Phase phase = new Phase.Repairing();
     private @Nullable Set<Long> agreeing = Set.of(1L, 2L);
-    private long announcedId;
+    private final Map<Long, Replacement> replacements = new HashMap<>();
+    private final Set<Long> forcedOut = new HashSet<>();
+    private String name = "m3";
+    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true);
+    private long dataCluster = CLUSTER;
+    private long dataMember = 3;
+    private long freeBytes = Long.MAX_VALUE;
+    private RepairState state = RepairState.NONE;
     private Instant now = NOW;
 
     @Test
     void emptyMemberClaimsTheTurnComparesAndLeaves() {
-        turn = Facts.Turn.NONE;
+        phase = new Phase.Waiting();
         agreeing = null;
         assertThat(decide()).isInstanceOf(Step.Claim.class);
-        turn = Facts.Turn.CLAIMED;
+        phase = new Phase.Claiming();
         assertThat(decide()).isInstanceOf(Step.Compare.class);
         agreeing = Set.of(1L, 2L);
         assertThat(decide()).isInstanceOfSatisfying(Step.Leave.class, leave -> assertThat(leave.old())
@@ -59,7 +70,7 @@ final class RecoveryPolicyTest {
 
     @Test
     void membersThatHaveComparedThemselvesAreNotComparedAgain() {
-        turn = Facts.Turn.CLAIMED;
+        phase = new Phase.Claiming();
         agreeing = null;
         confirmed = true;
         assertThat(decide()).isInstanceOf(Step.Leave.class);
@@ -95,7 +106,7 @@ final class RecoveryPolicyTest {
 
     @Test
     void lowerAddressGetsTheTurn() {
-        turn = Facts.Turn.CLAIMED;
+        phase = new Phase.Claiming();
         peers.put(4, () -> idle(4, State.REPAIRING));
         assertThat(decide()).isInstanceOf(Step.Claim.class);
         peers.put(0, () -> idle(0, State.REPAIRING));
@@ -112,8 +123,8 @@ final class RecoveryPolicyTest {
 
     @Test
     void fourthRepairInARowIsHeldBack() {
-        members.set(2, new MemberInfo(new RepairId(true, 3, NOW).toId(CLUSTER), "m3", urls(3), urls(3), false));
-        turn = Facts.Turn.NONE;
+        replacements.put(3L, new Replacement(true, 3, NOW));
+        phase = new Phase.Waiting();
         now = NOW.plusSeconds(14);
         assertThat(decide()).isInstanceOfSatisfying(Step.Wait.class, wait -> assertThat(wait.state())
                 .isEqualTo(State.HELD_BACK));
@@ -126,24 +137,24 @@ final class RecoveryPolicyTest {
         members.remove(2);
         assertWaits("the cluster has no member at http://m3");
         wanted = true;
-        assertThat(addedId()).contains(new RepairId(true, 0, NOW));
+        assertThat(addedMark()).isEqualTo(new Replacement(true, 0, NOW));
         wanted = false;
         vacancies.add(voter(3));
-        assertThat(addedId()).contains(new RepairId(true, 1, NOW));
+        assertThat(addedMark()).isEqualTo(new Replacement(true, 1, NOW));
     }
 
     @Test
     void learnerOfAnOperatorStaysALearner() {
         members.remove(2);
         vacancies.add(new MemberInfo(3, "m3", urls(3), urls(3), true));
-        assertThat(addedId()).contains(new RepairId(false, 1, NOW));
+        assertThat(addedMark()).isEqualTo(new Replacement(false, 1, NOW));
     }
 
     @Test
     void unusedIdIsAnnouncedBeforeItIsTaken() {
         members.set(2, new MemberInfo(3, "", urls(3), List.of(), false));
         assertThat(decide()).isInstanceOf(Step.Announce.class);
-        announcedId = 3;
+        phase = new Phase.Announced(3);
         assertThat(decide()).isInstanceOf(Step.Announce.class);
         members.set(2, voter(3));
         assertThat(decide()).isEqualTo(new Step.Start(new Recovered.Join(3, CLUSTER, members)));
@@ -159,6 +170,20 @@ final class RecoveryPolicyTest {
         assertThat(decide()).isInstanceOf(Step.Leave.class);
         peers.put(5, () -> idle(5, State.EMPTY));
         assertThat(decide()).isInstanceOf(Step.Announce.class);
+        var voting = new RepairReport(
+                0,
+                State.DAMAGED,
+                "",
+                2,
+                false,
+                RepairReport.Data.NONE,
+                false,
+                false,
+                RepairReport.Cluster.NONE,
+                Upkeep.NONE);
+        peers.put(5, () -> new Peer(urls(5), voting, null, false));
+        assertThat(decide()).as("a member without a store may be a candidate").isInstanceOf(Step.Leave.class);
+
         peers.put(5, () -> running(5));
         assertThat(decide()).isInstanceOf(Step.Announce.class);
     }
@@ -178,7 +203,7 @@ final class RecoveryPolicyTest {
         assertThat(decide()).isEqualTo(new Step.Fetch(voter(2)));
         peers.replaceAll((number, peer) -> () -> new Peer(urls(number), null, list(), true));
         assertThat(decide()).isInstanceOf(Step.Replay.class);
-        vainRebuilds = 1;
+        state = state.rebuilt(NOW);
         assertThat(decide()).isInstanceOf(Step.Leave.class);
     }
 
@@ -188,18 +213,107 @@ final class RecoveryPolicyTest {
         peers.clear();
         peers.put(1, () -> idle(1, State.EMPTY));
         assertWaits("waiting for m2 (http://m2)");
-        var blank = new RepairReport(2, State.HEALTHY, "", 5, true, 3, 1, false, false, List.of(), Upkeep.NONE);
+        var blank = new RepairReport(
+                2,
+                State.HEALTHY,
+                "",
+                5,
+                true,
+                RepairReport.Data.NONE,
+                false,
+                false,
+                RepairReport.Cluster.of(CLUSTER),
+                Upkeep.NONE);
         peers.put(2, () -> new Peer(urls(2), blank, list(), false));
-        assertThat(decide()).isEqualTo(new Step.Convince(5));
+        assertThat(decide()).isEqualTo(new Step.Convince(5, CLUSTER));
     }
 
     @Test
-    void idsOfOperatorsAreNotTakenForThoseOfRepairs() {
-        var id = new RepairId(true, 2, NOW);
-        assertThat(RepairId.of(id.toId(CLUSTER), CLUSTER)).contains(id);
-        assertThat(RepairId.of(id.toId(CLUSTER), CLUSTER + 1)).isEmpty();
-        assertThat(new Random(1).longs(100_000))
-                .allMatch(other -> RepairId.of(other, CLUSTER).isEmpty());
+    void processWithAnotherNameOrOtherFlagsRemovesNobody() {
+        name = "test";
+        assertBlocked("expects member m3 at this address, but --name is test");
+
+        name = "m3";
+        var alone = new InitialCluster(OTHER_CLUSTER, List.of(voter(3)));
+        flags = new Flags(alone, TOKEN, false, false, true);
+        assertBlocked("do not describe the cluster 4d");
+
+        var otherToken =
+                new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
+        flags = new Flags(otherToken, TOKEN + 1, false, true, true);
+        assertBlocked("do not describe the cluster 4d");
+
+        members.remove(2);
+        vacancies.add(voter(3));
+        assertBlocked("do not describe the cluster 4d");
+    }
+
+    @Test
+    void flagsOfAClusterThatHasGrownNeedItsTokenOrComeFromMemberAdd() {
+        var grown = new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
+        flags = new Flags(grown, TOKEN, false, false, true);
+        assertThat(decide()).isInstanceOf(Step.Leave.class);
+
+        flags = new Flags(grown, TOKEN + 1, false, true, false);
+        assertThat(decide()).isInstanceOf(Step.Leave.class);
+    }
+
+    @Test
+    void dataOfAnotherClusterOrMemberIsKept() {
+        damage = STORE;
+        dataCluster = CLUSTER + 1;
+        assertBlocked("belongs to the cluster 4e, but the other members to 4d");
+
+        dataCluster = CLUSTER;
+        dataMember = 1;
+        assertBlocked("belongs to member m1");
+
+        dataMember = 3;
+        damage = new Damage(Damage.Part.HISTORY, "diverged");
+        assertBlocked("may hold the only copy");
+    }
+
+    @Test
+    void emptyMemberDoesNotChooseBetweenTwoClusters() {
+        peers.put(4, () -> new Peer(urls(4), null, new PeerClient.MemberList(CLUSTER + 1, members), true));
+        assertBlocked("members of the clusters 4d and 4e");
+
+        damage = STORE;
+        assertThat(decide()).as("its data has chosen").isInstanceOf(Step.Fetch.class);
+    }
+
+    @Test
+    void removedDataIsReplacedOnlyIfTheClusterExpectsAMemberHere() {
+        damage = REMOVED;
+        assertBlocked("others still list it");
+
+        dataMember = 33;
+        assertThat(decide()).isInstanceOf(Step.Leave.class);
+
+        members.remove(2);
+        assertThat(decide()).isEqualTo(new Step.Start(new Recovered.Removed()));
+
+        wanted = true;
+        assertThat(decide()).isInstanceOf(Step.Add.class);
+
+        forcedOut.add(33L);
+        assertBlocked("--force-new-cluster has begun a new history");
+    }
+
+    @Test
+    void repairDoesNotBeginWithoutFreeSpace() {
+        damage = STORE;
+        phase = new Phase.Waiting();
+        freeBytes = 4095;
+        assertBlocked("needs 4096 bytes of free space");
+    }
+
+    @Test
+    void replacementContinuesBesideEtcdAfterARestart() {
+        members.remove(2);
+        peers.replaceAll((number, peer) -> () -> new Peer(urls(number), null, list(), true));
+        state = state.replacing(CLUSTER, new Replacement(true, 1, NOW));
+        assertThat(addedMark()).isEqualTo(new Replacement(true, 1, NOW));
     }
 
     @Test
@@ -215,8 +329,13 @@ final class RecoveryPolicyTest {
                 .isFalse();
     }
 
-    private Optional<RepairId> addedId() {
-        return RepairId.of(((Step.Add) decide()).learner().id(), CLUSTER);
+    private void assertBlocked(String reason) {
+        assertWaits(reason);
+        assertThat(((Step.Wait) decide()).state()).isEqualTo(State.BLOCKED);
+    }
+
+    private Replacement addedMark() {
+        return ((Step.Add) decide()).mark();
     }
 
     private void assertWaits(String reason) {
@@ -231,18 +350,21 @@ final class RecoveryPolicyTest {
                 .toList();
         return RecoveryPolicy.decide(new Facts(
                 new Facts.Self(
-                        "m3",
+                        name,
                         urls(3),
+                        flags,
                         true,
-                        true,
-                        wanted,
+                        wanted ? INITIAL.members() : List.of(),
                         1,
                         damage,
-                        damage == null ? 0 : 3,
-                        Streak.NONE,
-                        vainRebuilds),
-                new Facts.Progress(0, Duration.ZERO, turn, agreeing, null, announcedId, Facts.Backup.NONE),
-                new InitialCluster(CLUSTER, List.of(voter(1), voter(2), voter(3))),
+                        new Facts.Data(
+                                damage == null ? state.clusterId() : dataCluster,
+                                damage == null ? 0 : dataMember,
+                                STORE.equals(damage),
+                                freeBytes,
+                                state)),
+                new Facts.Progress(phase, 0, 1, agreeing, Facts.Backup.NONE),
+                flags.initial(),
                 calls,
                 peers.values().stream().map(Supplier::get).toList(),
                 now,
@@ -258,7 +380,17 @@ final class RecoveryPolicyTest {
     }
 
     private RepairReport report(long id, State state) {
-        return new RepairReport(id, state, "", 2, false, 100, 50, id == 2, confirmed, vacancies, Upkeep.NONE);
+        return new RepairReport(
+                id,
+                state,
+                "",
+                2,
+                false,
+                new RepairReport.Data(100, 50, true, 4096),
+                id == 2,
+                confirmed,
+                new RepairReport.Cluster(CLUSTER, TOKEN, vacancies, replacements, forcedOut),
+                Upkeep.NONE);
     }
 
     private PeerClient.MemberList list() {

@@ -68,11 +68,10 @@ final class UpkeepRows {
                 "",
                 1,
                 false,
-                applied,
-                1,
+                new RepairReport.Data(applied, 1, true, 0),
                 false,
                 false,
-                List.of(),
+                RepairReport.Cluster.NONE,
                 upkeep);
     }
 

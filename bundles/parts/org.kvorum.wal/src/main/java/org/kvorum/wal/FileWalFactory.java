@@ -171,12 +171,12 @@ public final class FileWalFactory implements WalFactory {
                 .filter(record -> record.index() == start.index())
                 .toList();
         if (records.isEmpty()) {
-            throw new DamagedLogException("the log in " + directory + " has no snapshot record for index "
-                    + start.index() + ": " + LogReader.REMEDY);
+            throw new DamagedLogException(
+                    "the log in " + directory + " has no snapshot record for index " + start.index());
         }
         if (records.stream().anyMatch(record -> record.term() != start.term())) {
             throw new DamagedLogException("the log in " + directory + " has the snapshot at index " + start.index()
-                    + " with another term than " + start.term() + ": " + LogReader.REMEDY);
+                    + " with another term than " + start.term());
         }
     }
 

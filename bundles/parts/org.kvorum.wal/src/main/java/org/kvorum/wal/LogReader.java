@@ -27,9 +27,6 @@ import org.kvorum.bytes.Bytes;
  * Everything else, even a single wrong byte, is damage and causes a {@link WalException}.
  */
 final class LogReader implements Closeable {
-    static final String REMEDY = "restore the file from a copy, or remove this member from the cluster and add it again"
-            + " with an empty data directory, or restore the cluster from a snapshot";
-
     private static final VarHandle LITTLE_ENDIAN =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int WINDOW_BYTES = 1 << 20;
@@ -202,8 +199,7 @@ final class LogReader implements Closeable {
 
     /** Returns the exception for a record that is complete but invalid. */
     WalException damaged(String what) {
-        return new DamagedLogException(
-                "log file " + path() + " is damaged at offset " + recordStart + ": " + what + "; " + REMEDY);
+        return new DamagedLogException("log file " + path() + " is damaged at offset " + recordStart + ": " + what);
     }
 
     @Override

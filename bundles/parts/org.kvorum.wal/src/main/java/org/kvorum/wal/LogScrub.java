@@ -76,7 +76,7 @@ final class LogScrub implements ScrubPass {
         try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
             return read(name, reader, bytesMax);
         } catch (NoSuchFileException e) {
-            found(name, new DamagedLogException("log file " + path(name) + " is missing; " + LogReader.REMEDY));
+            found(name, new DamagedLogException("log file " + path(name) + " is missing"));
         } catch (DamagedLogException e) {
             found(name, e);
         }
@@ -93,7 +93,7 @@ final class LogScrub implements ScrubPass {
         previous = null;
         if (before != null && before.sequence() + 1 == name.sequence() && reader.crc() != crc) {
             var finding = "log file " + path(before) + " does not end with the checksum with which " + name + " begins";
-            found(before, new DamagedLogException(finding + "; " + LogReader.REMEDY));
+            found(before, new DamagedLogException(finding));
         }
         var content = new LogContent(reader, WalSnapshot.START);
         boolean more = true;

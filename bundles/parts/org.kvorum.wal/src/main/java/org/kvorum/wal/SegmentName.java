@@ -40,8 +40,8 @@ record SegmentName(long sequence, long index) {
             first--;
         }
         if (first < 0) {
-            throw new DamagedLogException("no log file in " + directory + " reaches back to index " + index
-                    + "; files were removed: " + LogReader.REMEDY);
+            throw new DamagedLogException(
+                    "no log file in " + directory + " reaches back to index " + index + "; files were removed");
         }
         return withoutGaps(directory, names.subList(first, names.size()));
     }
@@ -59,7 +59,7 @@ record SegmentName(long sequence, long index) {
         for (int i = 1; i < names.size(); i++) {
             if (names.get(i).sequence != names.get(i - 1).sequence + 1) {
                 throw new DamagedLogException("a log file is missing in " + directory + " between " + names.get(i - 1)
-                        + " and " + names.get(i) + ": " + LogReader.REMEDY);
+                        + " and " + names.get(i));
             }
         }
         return names;

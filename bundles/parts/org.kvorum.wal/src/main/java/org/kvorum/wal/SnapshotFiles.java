@@ -81,8 +81,7 @@ final class SnapshotFiles {
             }
             return Optional.of(snapshot);
         } catch (WireFormatException e) {
-            var failure = new DamagedLogException(
-                    "snapshot file " + path + " is damaged: " + e.getMessage() + "; " + LogReader.REMEDY);
+            var failure = new DamagedLogException("snapshot file " + path + " is damaged: " + e.getMessage());
             failure.initCause(e);
             throw failure;
         }

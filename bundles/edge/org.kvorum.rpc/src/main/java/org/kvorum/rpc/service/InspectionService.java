@@ -79,10 +79,16 @@ public final class InspectionService extends MemberService {
                         .map(entry -> new Inspection.Report(
                                 entry.getKey(),
                                 entry.getValue().state(),
-                                entry.getValue().detail()))
+                                entry.getValue().detail(),
+                                entry.getValue().term() != 0))
                         .toList();
         var own = status.reports().get(member.memberId());
         return new Inspection.Repairs(
-                status.enabled(), learnersMax, reports, own == null ? List.of() : own.vacancies(), status.history());
+                status.enabled(),
+                learnersMax,
+                reports,
+                own == null ? List.of() : own.cluster().vacancies(),
+                status.history(),
+                status.quarantined());
     }
 }

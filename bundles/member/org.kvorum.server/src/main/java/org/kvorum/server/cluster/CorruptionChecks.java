@@ -104,11 +104,11 @@ public final class CorruptionChecks {
         }
         if (!different.isEmpty()) {
             var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
-                    + ", its keys differ from those of " + String.join(", ", different)
-                    + "; if only this member differs, remove it from the cluster and add it anew";
+                    + ", its keys differ from those of " + String.join(", ", different);
+            var remedy = "if only this member differs, remove it from the cluster and add it anew";
             throw membership.members().size() / 2 < different.size()
-                    ? new StartException(Damage.Part.STORE, message)
-                    : new StartException(message);
+                    ? new StartException(Damage.Part.STORE, message, remedy)
+                    : new StartException(message + "; " + remedy);
         }
         LOG.atInfo()
                 .addKeyValue("local-member-id", hex(own.id()))

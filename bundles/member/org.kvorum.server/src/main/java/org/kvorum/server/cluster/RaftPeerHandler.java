@@ -4,6 +4,7 @@ package org.kvorum.server.cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
@@ -21,12 +22,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes messages from other members, and reports about their connections, to the consensus.
  *
+ * @param receiver takes a message; see {@link PeerHandler#process}
  * @param failure called with the reason if the member must stop
  */
 public record RaftPeerHandler(
         ConsensusLoop consensus,
         Membership membership,
         DatabaseCheck received,
+        Predicate<Message> receiver,
         LivingMembers living,
         Consumer<Throwable> failure,
         FailPoints failPoints)
@@ -48,10 +51,9 @@ public record RaftPeerHandler(
             var readable = forwarded.entries().stream()
                     .filter(entry -> isReadable(entry, forwarded.from()) && !living.isEndangeredBy(entry))
                     .toList();
-            return readable.isEmpty()
-                    || consensus.receive(new Message.Propose(forwarded.to(), forwarded.from(), readable));
+            return readable.isEmpty() || receiver.test(new Message.Propose(forwarded.to(), forwarded.from(), readable));
         }
-        return consensus.receive(message);
+        return receiver.test(message);
     }
 
     /**

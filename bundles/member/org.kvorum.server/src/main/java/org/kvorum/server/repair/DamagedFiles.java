@@ -6,37 +6,43 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
+import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
 
 /**
- * Sets damaged files aside, in {@code <data-dir>/damaged/<number>-<time>}. Only the newest folders are kept. All
- * methods block, and the member must not run.
+ * Sets damaged files aside, in {@code <data-dir>/damaged/<number>-<time>}. Old directories are deleted, unless their
+ * data is doubtful: it may have writes that the cluster lacks. All methods block, and the member must not run.
  */
 record DamagedFiles(Environment environment, ServerSettings options) {
     private static final int KEPT = 2;
+
+    /** Marks a directory with doubtful data. */
+    private static final String KEEP = "KEEP";
+
     private static final Pattern NAME = Pattern.compile("\\d{6}-.*");
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The files of the member's own directory that do not belong to a store. */
-    private static final Set<String> NOT_OF_THE_STORE =
-            Set.of(Bootstrap.LOCK_FILE, "repairs", "engine", TimesFile.NAME);
+    private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME);
 
-    /** The folders there that the running launcher uses: the settings that were changed at run time, and its caches. */
-    private static final Pattern OF_THE_LAUNCHER = Pattern.compile("config|cache-.*");
+    /** What stays there in any case: the state of the repair, settings that were changed at run time, and caches. */
+    private static final Pattern STAYING = Pattern.compile("repairs|repair-state|config|cache-.*");
 
     /** Changes files, and returns a result, such as the folder with the damaged ones. */
     interface Change<T> {
@@ -57,19 +63,20 @@ record DamagedFiles(Environment environment, ServerSettings options) {
     }
 
     /** Moves all data, and returns the folder. The log goes first: a member must never start on it again. */
-    Path moveAll() throws IOException {
-        var folder = newFolder();
+    Path moveAll(boolean doubtful) throws IOException {
+        var folder = newFolder(doubtful);
         var log = options.wal().walDirectory().toAbsolutePath();
         if (!options.get(Setting.WAL_DIR).isEmpty() && disk().exists(log)) {
             // It may be on another disk.
-            var beside = log.resolveSibling(log.getFileName() + ".damaged");
+            var beside =
+                    log.resolveSibling(log.getFileName() + ".damaged" + (doubtful ? "-" + folder.getFileName() : ""));
             EngineStores.deleteWhole(disk(), beside);
             move(log, beside);
         }
         move(options.memberDirectory(), folder.resolve("member"));
         var moved = MemberSettings.ownDirectory(folder);
         for (var name : disk().list(moved)) {
-            if (OF_THE_LAUNCHER.matcher(name).matches()) {
+            if (STAYING.matcher(name).matches()) {
                 disk().createDirectories(options.ownDirectory());
                 move(moved.resolve(name), options.ownDirectory().resolve(name));
             }
@@ -82,8 +89,9 @@ record DamagedFiles(Environment environment, ServerSettings options) {
      *
      * @param keptIndex the index of a received database that stays; 0 for none
      */
-    Path moveStore(long keptIndex) throws IOException {
-        var folder = newFolder();
+    Path moveStore(long keptIndex, boolean doubtful) throws IOException {
+        // A store that differs from the others may be intact, and belong to another history.
+        var folder = newFolder(doubtful || disk().exists(new FindingFile(disk(), options).path()));
         for (var name : disk().list(options.snapDirectory())) {
             if (name.equals("db") || (name.endsWith(".db") && !name.equals(ReceivedDatabases.name(keptIndex)))) {
                 move(options.snapDirectory().resolve(name), folder.resolve(name));
@@ -94,12 +102,52 @@ record DamagedFiles(Environment environment, ServerSettings options) {
             move(engine.path(), folder.resolve("engine"));
         }
         for (var name : disk().list(options.ownDirectory())) {
-            if (!NOT_OF_THE_STORE.contains(name)
-                    && !OF_THE_LAUNCHER.matcher(name).matches()) {
+            if (!NOT_OF_THE_STORE.contains(name) && !STAYING.matcher(name).matches()) {
                 move(options.ownDirectory().resolve(name), folder.resolve(name));
             }
         }
         return folder;
+    }
+
+    /**
+     * Returns the names and sizes of the files that decide how a member starts. It changes when a volume is mounted or
+     * unmounted, or a file is put back.
+     *
+     * @param withLog whether to include the segments of the WAL
+     */
+    List<String> inventory(boolean withLog) throws IOException {
+        var paths = new ArrayList<>(List.of(
+                options.snapDirectory().resolve("db"),
+                new EngineRecord(disk(), options.ownDirectory()).path(),
+                new FindingFile(disk(), options).path()));
+        var log = options.wal().walDirectory();
+        var segments =
+                disk().list(log).stream().filter(name -> name.endsWith(".wal")).toList();
+        if (withLog) {
+            segments.forEach(name -> paths.add(log.resolve(name)));
+        }
+        // A member that votes appends to its WAL, but deletes no segment.
+        var found = new ArrayList<>(segments.subList(0, Math.min(1, segments.size())));
+        for (var path : paths) {
+            disk().sizeBytes(path).ifPresent(size -> found.add(path + " " + size));
+        }
+        return found;
+    }
+
+    /** Returns the directories with doubtful data. The member may run. */
+    List<Path> doubtful() throws IOException {
+        var found = new ArrayList<Path>();
+        for (var name : disk().list(parent())) {
+            if (NAME.matcher(name).matches()
+                    && disk().exists(parent().resolve(name).resolve(KEEP))) {
+                found.add(parent().resolve(name));
+            }
+        }
+        return found;
+    }
+
+    private Path parent() {
+        return options.dataDirectory().resolve("damaged");
     }
 
     private void move(Path from, Path to) throws IOException {
@@ -109,17 +157,17 @@ record DamagedFiles(Environment environment, ServerSettings options) {
     }
 
     /** Creates the next folder. Numbers give the order, because the clock may jump. */
-    private Path newFolder() throws IOException {
-        var parent = options.dataDirectory().resolve("damaged");
+    private Path newFolder(boolean doubtful) throws IOException {
+        var parent = parent();
         var used = new ArrayList<String>();
         int number = 1;
         for (var name : disk().list(parent)) {
             if (NAME.matcher(name).matches()) {
                 number = Integer.parseInt(name.substring(0, name.indexOf('-'))) + 1;
-                if (disk().list(parent.resolve(name)).isEmpty()) {
+                if (disk().list(parent.resolve(name)).stream().allMatch(KEEP::equals)) {
                     // An attempt that has failed must not push out real data.
-                    disk().delete(parent.resolve(name));
-                } else {
+                    EngineStores.deleteWhole(disk(), parent.resolve(name));
+                } else if (!disk().exists(parent.resolve(name).resolve(KEEP))) {
                     used.add(name);
                 }
             }
@@ -130,6 +178,13 @@ record DamagedFiles(Environment environment, ServerSettings options) {
         var folder = parent.resolve(String.format(
                 Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));
         disk().createDirectories(folder);
+        if (doubtful) {
+            SmallFiles.replace(
+                    disk(),
+                    folder.resolve(KEEP),
+                    "This data may have writes that the cluster lacks. Only an operator deletes it.\n");
+            disk().syncDirectory(folder);
+        }
         disk().syncDirectory(parent);
         disk().syncDirectory(options.dataDirectory());
         return folder;

@@ -2,7 +2,6 @@
 package org.kvorum.server.repair;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -10,17 +9,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.repair.IdleMember;
@@ -50,9 +53,13 @@ import org.kvorum.server.start.Identity;
 import org.kvorum.server.start.Parts;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A member that waits for its repair, with its open port for peers. See {@link IdleMember}. */
 public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Idle.class);
+    private static final String NO_VOTE = "this member cannot vote until its store is repaired";
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** A transfer goes on after this time; the next request only waits for it again. */
@@ -68,23 +75,31 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     private final Supplier<CompletableFuture<InitialCluster>> founders;
     private final DamagedFiles files;
     private final LastBackup backup;
-    private final PeerListener listener;
     private final PeerClient client;
+    private final Consumer<Throwable> failure;
 
     /** Guarded by itself. */
     private final Set<PeerCall> calls = new LinkedHashSet<>();
 
     private final Set<Long> sources = ConcurrentHashMap.newKeySet();
     private volatile CompletableFuture<Snapshot> received = new CompletableFuture<>();
-
     private @Nullable Damage damage;
     private Identity identity = new Identity(0, 0);
 
+    /** The files when this object has last read or changed them. */
+    private List<String> inventory;
+
+    /** One of these has the peer port, from {@link #recover} on. */
+    private @Nullable PeerListener listener;
+
+    private volatile @Nullable Voter voter;
+
     /**
-     * Opens the port.
+     * Reads the WAL, if that may be intact.
      *
      * @param damage {@code null} if the member has no data
      * @param founders runs the discovery
+     * @param failure called if the member finds more damage while it votes
      * @throws StartException if that fails
      */
     public Idle(
@@ -93,60 +108,197 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
             Repair repair,
             EventLoop loop,
             @Nullable Damage damage,
-            Supplier<CompletableFuture<InitialCluster>> founders) {
+            Supplier<CompletableFuture<InitialCluster>> founders,
+            Consumer<Throwable> failure) {
         this.parts = parts;
         this.options = options;
         this.repair = repair;
         this.loop = loop;
         this.damage = damage;
         this.founders = founders;
+        this.failure = failure;
         this.files = new DamagedFiles(parts.environment(), options);
         this.backup = new LastBackup(parts, options);
-        if (damage != null && damage.part() == Damage.Part.STORE) {
-            readIdentity();
+        try {
+            this.inventory = files.inventory(true);
+            if (damage != null && damage.part() != Damage.Part.LOG) {
+                readIdentity();
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot read " + options.dataDirectory() + ": " + FileFailure.text(e), e);
         }
-        this.listener = parts.listen(options);
         try {
             this.client = parts.transports().securedBy(options.config()).openClient(parts.environment());
         } catch (IOException e) {
-            listener.close();
             throw new StartException("cannot connect to other members: " + e.getMessage(), e);
         }
     }
 
-    /** Only a member whose log is whole may keep its id. */
-    private void readIdentity() {
+    /** Only a member whose WAL is intact may keep its id. */
+    private void readIdentity() throws IOException {
         try {
-            if (parts.wals().exists(parts.environment().disk(), options.wal())) {
-                var log = openLog();
+            if (hasLog()) {
+                var log = openLog(newestSnapshot());
                 log.wal().close();
                 identity = Identity.decode(log.metadata());
             }
         } catch (DamagedLogException e) {
-            damage = Damages.of(e).orElseThrow();
-        } catch (IOException e) {
-            throw new StartException("cannot read " + options.wal().walDirectory() + ": " + FileFailure.text(e), e);
+            damage = is(Damage.Part.STORE) ? Damages.of(e).orElseThrow() : damage;
         }
     }
 
-    private WalRecovery openLog() throws IOException {
-        var disk = parts.environment().disk();
-        var start = parts.wals().newestSnapshot(disk, options.wal(), Long.MAX_VALUE);
-        return parts.wals().open(disk, options.wal(), start.orElse(WalSnapshot.START));
+    private boolean is(Damage.Part part) {
+        return damage != null && damage.part() == part;
     }
 
-    /** Begins the recovery; completes on the loop. */
+    private boolean hasLog() throws IOException {
+        return parts.wals().exists(parts.environment().disk(), options.wal());
+    }
+
+    private WalSnapshot newestSnapshot() throws IOException {
+        return parts.wals()
+                .newestSnapshot(parts.environment().disk(), options.wal(), Long.MAX_VALUE)
+                .orElse(WalSnapshot.START);
+    }
+
+    private WalRecovery openLog(WalSnapshot start) throws IOException {
+        return parts.wals().open(parts.environment().disk(), options.wal(), start);
+    }
+
+    /**
+     * Opens the peer port, and begins the recovery; completes on the loop.
+     *
+     * @throws StartException if the port cannot be opened
+     */
     public CompletableFuture<Recovered> recover() {
-        var recovered = repair.recover(this);
-        listener.idle(this);
-        if (identity.memberId() != 0) {
-            listener.receiveDatabases(options.transport(identity.memberId(), identity.clusterId()), message -> {
+        var log = is(Damage.Part.STORE) && identity.memberId() != 0 ? logToVoteWith() : null;
+        if (log == null) {
+            var opened = parts.listen(options);
+            listener = opened;
+            var recovered = repair.recover(this);
+            listen(opened);
+            return recovered;
+        }
+        var voting = new Voter(parts, options, log, this::report, this::received, this::voterFailed);
+        voter = voting;
+        voting.start();
+        return repair.recover(this);
+    }
+
+    /** Returns the open WAL; {@code null} if there is no other member to vote with, or the members are unknown. */
+    private Voter.@Nullable Log logToVoteWith() {
+        try {
+            var disk = parts.environment().disk();
+            var start = newestSnapshot();
+            var members = start.index() == 0
+                    ? Bytes.EMPTY
+                    : parts.wals()
+                            .readSnapshot(disk, options.wal(), start)
+                            .map(Snapshot::data)
+                            .orElse(Bytes.EMPTY);
+            var membership = parts.memberships()
+                    .inMemory(members, options.get(Setting.MAX_LEARNERS).intValue());
+            if (start.index() != 0 && membership.members().isEmpty()) {
+                throw new IOException("no snapshot file has the members at log index " + start.index());
+            }
+            var content = openLog(start);
+            long changes = content.entries().stream()
+                    .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                    .count();
+            if (membership.members().size() + changes < 2) {
+                content.wal().close();
+                return null;
+            }
+            if (start.index() + content.entries().size() < content.hardState().commit()) {
+                content.wal().close();
+                throw new IOException("the WAL ends before its commit index");
+            }
+            try {
+                content.wal().sync();
+            } catch (IOException e) {
+                content.wal().close();
+                throw e;
+            }
+            inventory = files.inventory(false);
+            return new Voter.Log(start, content, membership);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.atWarn().addKeyValue("error", e.getMessage()).log(NO_VOTE);
+            return null;
+        }
+    }
+
+    private void listen(PeerListener opened) {
+        listener = opened;
+        opened.idle(this);
+        if (is(Damage.Part.STORE) && identity.memberId() != 0) {
+            opened.receiveDatabases(options.transport(identity.memberId(), identity.clusterId()), message -> {
                 if (sources.contains(message.from())) {
-                    received.complete(message.snapshot());
+                    received(message.snapshot());
                 }
             });
         }
-        return recovered;
+    }
+
+    private void received(Snapshot snapshot) {
+        received.complete(snapshot);
+    }
+
+    /** A disk that is full or fails ends only the voting: the repair may still succeed. */
+    private void voterFailed(Throwable cause) {
+        if (!(cause instanceof IOException) || Damages.of(cause).isPresent()) {
+            failure.accept(cause);
+            return;
+        }
+        loop.execute(() -> {
+            if (voter != null) {
+                LOG.atWarn().addKeyValue("error", cause.getMessage()).log(NO_VOTE);
+                try {
+                    stopVoting();
+                } catch (IOException e) {
+                    failure.accept(e);
+                }
+            }
+        });
+    }
+
+    private void stopVoting() throws IOException {
+        if (voter != null) {
+            closePort();
+            listen(parts.listen(options));
+            inventory = files.inventory(true);
+        }
+    }
+
+    private void closePort() {
+        var voting = voter;
+        voter = null;
+        if (voting != null) {
+            try {
+                voting.close();
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("failed to close the write-ahead log");
+            }
+        } else if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+
+    @Override
+    public boolean hasChanged() throws IOException {
+        // The volume may have been mounted before this object was created.
+        return (damage == null && hasLog()) || !files.inventory(voter == null).equals(inventory);
+    }
+
+    @Override
+    public long clusterId() {
+        return identity.clusterId();
+    }
+
+    @Override
+    public long term() {
+        var voting = voter;
+        return voting == null ? 0 : Math.max(1, voting.term());
     }
 
     @Override
@@ -165,6 +317,10 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
 
     @Override
     public List<PeerCall> takeCalls() {
+        var voting = voter;
+        if (voting != null) {
+            return voting.calls();
+        }
         synchronized (calls) {
             var taken = List.copyOf(calls);
             calls.clear();
@@ -203,8 +359,9 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Void> proposeLearner(MemberInfo through, long clusterId, MemberInfo learner) {
-        return propose(through, clusterId, parts.memberships().addition(0, learner));
+    public CompletionStage<Void> proposeLearner(
+            MemberInfo through, long clusterId, MemberInfo learner, Replacement mark) {
+        return propose(through, clusterId, parts.memberships().replacement(learner, mark));
     }
 
     private CompletionStage<Void> propose(MemberInfo through, long clusterId, ConfChange change) {
@@ -233,30 +390,44 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Path>> fetchStore(MemberInfo source) {
-        var awaited = received;
-        CompletableFuture<?> over = awaited;
-        if (!awaited.isDone()) {
-            try {
-                parts.environment().disk().createDirectories(options.snapDirectory());
-            } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
-            }
-            sources.add(source.id());
-            var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_PATIENCE);
-            over = CompletableFuture.anyOf(awaited, request.toCompletableFuture());
+    public CompletionStage<Void> fetchStore(MemberInfo source) {
+        try {
+            parts.environment().disk().createDirectories(options.snapDirectory());
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
-        return over.thenApplyAsync(
-                done -> awaited.isDone() ? Optional.of(use(awaited.join())) : Optional.empty(), loop);
+        sources.add(source.id());
+        var ticker = parts.environment().ticker();
+        long begunNanos = ticker.nanos();
+        var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_PATIENCE);
+        return CompletableFuture.anyOf(received, request.toCompletableFuture()).handle((done, error) -> {
+            // A request that has timed out says nothing about the transfer.
+            if (hasReceivedStore()
+                    || (error != null && TRANSFER_PATIENCE.toNanos() / 2 < ticker.nanos() - begunNanos)) {
+                return null;
+            }
+            throw new CompletionException(
+                    error == null
+                            ? new IOException("the transfer has failed; see the logs of both members")
+                            : Futures.unwrap(error));
+        });
     }
 
-    private Path use(Snapshot snapshot) {
+    @Override
+    public boolean hasReceivedStore() {
+        return received.isDone();
+    }
+
+    @Override
+    public Path installStore() throws IOException {
+        var snapshot = received.join();
         received = new CompletableFuture<>();
-        try {
-            return files.locked(() -> install(snapshot));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
+        // A voter has checked the file when it arrived.
+        if (voter == null) {
+            ReceivedDatabases.check(parts.databases(), parts.environment().disk(), file, snapshot.index());
         }
+        return change(() -> install(snapshot));
     }
 
     /**
@@ -264,26 +435,44 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
      * store is damaged as before, or missing, or the start fills it from the received file.
      */
     private Path install(Snapshot snapshot) throws IOException {
-        var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
-        ReceivedDatabases.check(parts.databases(), parts.environment().disk(), file, snapshot.index());
-        var log = openLog();
+        var start = newestSnapshot();
+        var log = openLog(start);
         try (var wal = log.wal()) {
             var state = log.hardState();
-            if (snapshot.index() < state.commit()) {
-                throw new IOException("the received database is older than the committed log of this member");
+            if (snapshot.index() < start.index()) {
+                throw new IOException("the received database is older than the last snapshot of this member");
             }
-            var folder = files.moveStore(snapshot.index());
+            var folder = files.moveStore(snapshot.index(), false);
             wal.saveSnapshot(snapshot);
             long vote = state.term() < snapshot.term() ? 0 : state.vote();
-            wal.append(List.of(), new HardState(Math.max(state.term(), snapshot.term()), vote, snapshot.index()));
+            wal.append(
+                    List.of(),
+                    new HardState(
+                            Math.max(state.term(), snapshot.term()), vote, Math.max(state.commit(), snapshot.index())));
             wal.sync();
             return folder;
         }
     }
 
     @Override
-    public Path setAside(Damage.Part part) throws IOException {
-        return files.locked(() -> part == Damage.Part.STORE ? files.moveStore(0) : files.moveAll());
+    public Path setAside(Damage.Part part, boolean doubtful) throws IOException {
+        var folder = change(() -> part == Damage.Part.STORE ? files.moveStore(0, doubtful) : files.moveAll(doubtful));
+        if (part != Damage.Part.STORE) {
+            damage = null;
+            identity = new Identity(0, 0);
+        }
+        return folder;
+    }
+
+    /** Changes the files, unless something else has changed them. After a failure, {@link #hasChanged} may hold. */
+    private Path change(DamagedFiles.Change<Path> change) throws IOException {
+        if (hasChanged()) {
+            throw new IOException(options.dataDirectory() + " has changed");
+        }
+        stopVoting();
+        var folder = files.locked(change);
+        inventory = files.inventory(true);
+        return folder;
     }
 
     @Override
@@ -303,7 +492,7 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
 
     @Override
     public void close() {
-        listener.close();
+        closePort();
         client.close();
     }
 }

@@ -89,7 +89,7 @@ public final class LastBackup {
         boolean found = !parts.wals().exists(disk, options.wal())
                 && new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
         if (found) {
-            files.moveAll();
+            files.moveAll(false);
         }
         return found;
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.repair;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +11,6 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.repair.Pace;
 import org.kvorum.api.repair.SupervisedMember;
@@ -18,6 +19,7 @@ import org.kvorum.api.transport.PeerClient;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.Reconfiguration;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.start.FindingFile;
 
 /** A running member for its repair. See {@link SupervisedMember}. */
 public record Supervised(
@@ -40,8 +42,8 @@ public record Supervised(
     }
 
     @Override
-    public List<MemberInfo> vacancies() {
-        return membership.vacancies();
+    public List<Path> quarantined() throws IOException {
+        return new DamagedFiles(runtime.environment(), runtime.options()).doubtful();
     }
 
     @Override
@@ -56,6 +58,7 @@ public record Supervised(
 
     @Override
     public void differs(String finding) {
+        new FindingFile(runtime.environment().disk(), runtime.options()).write(new Damage(Damage.Part.STORE, finding));
         runtime.watchdog().damaged(new DamagedStoreException(finding));
     }
 

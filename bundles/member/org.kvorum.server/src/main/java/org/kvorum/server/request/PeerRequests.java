@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Member;
@@ -52,7 +53,12 @@ public record PeerRequests(
 
     @Override
     public PeerVersions versions() {
-        var cluster = state.membership().clusterVersion();
+        return versions(state.membership());
+    }
+
+    /** Returns the versions of a member with this membership. */
+    public static PeerVersions versions(Membership membership) {
+        var cluster = membership.clusterVersion();
         return new PeerVersions(
                 Member.ETCD_VERSION,
                 cluster.isEmpty() ? "not_decided" : cluster,

@@ -133,7 +133,7 @@ public final class Watchdog {
 
     /** Records that the stored data is damaged. This lasts until the member stops. */
     public void damaged(RuntimeException cause) {
-        var next = Damages.of(cause).orElseGet(() -> Damages.in(Damage.Part.STORE, cause));
+        var next = Damages.of(cause).orElseGet(() -> new Damage(Damage.Part.STORE, String.valueOf(cause.getMessage())));
         // Damage of the log needs the larger repair.
         if (lost == null || next.part() == Damage.Part.LOG) {
             lost = next;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvOptions;
@@ -17,6 +18,7 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
+import org.kvorum.raft.RaftConfig;
 
 /**
  * The current settings of a member, and the values that are derived from them. Some may change while the member runs,
@@ -27,6 +29,8 @@ public final class ServerSettings {
      * The largest possible request. Every storage engine must support values of this size; other members accept
      * messages twice as large.
      */
+    private static final int ELECTION_TICKS_MIN = 2;
+
     private static final long REQUEST_BYTES_MAX = 256L << 20;
 
     /**
@@ -256,5 +260,17 @@ public final class ServerSettings {
 
     public boolean enabled(FeatureGate gate) {
         return config.enabled(gate);
+    }
+
+    /** Returns the configuration of Raft for this member. */
+    public RaftConfig raft(long memberId, Environment environment) {
+        var raft = RaftConfig.of(memberId, environment.random())
+                .withTicks(Math.max(ELECTION_TICKS_MIN, electionTicks()), 1)
+                .withElections(get(Setting.PRE_VOTE), true);
+        var flow = raft.flow();
+        // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.
+        long inflightBytes =
+                Math.max(flow.maxMessageBytes(), environment.memory().part(MemoryBudget.Share.REPLICATION));
+        return raft.withFlow(flow.maxMessageBytes(), flow.maxInflightMessages(), inflightBytes);
     }
 }

@@ -213,8 +213,8 @@ public final class Bootstrap {
                     "data directory " + options.dataDirectory() + " holds a store of the "
                             + engine.name() + " engine up to log index " + backend.consistentIndex()
                             + ", but there is no write-ahead log in "
-                            + options.wal().walDirectory()
-                            + ": correct --wal-dir, restore the log, or move the data directory away to start anew");
+                            + options.wal().walDirectory(),
+                    "correct --wal-dir, restore the log, or move the data directory away to start anew");
         }
         var place = InitialMembers.place(parts, options, recovered);
         var founding = place.founding();
@@ -300,6 +300,7 @@ public final class Bootstrap {
                     start,
                     Math.max(content.hardState().commit(), applied));
             changes.add(forced::write);
+            changes.add(new FindingFile(disk, options)::delete);
             content = forced.content();
         }
         changes.add(() -> files.stores().keepOnly(found.name()));
@@ -322,7 +323,8 @@ public final class Bootstrap {
                 this::accept);
     }
 
-    private static MemoryLog log(
+    /** Returns the log in memory with these contents. */
+    public static MemoryLog log(
             WalSnapshot start, List<Entry> entries, HardState hardState, long applied, Membership membership) {
         var log = new MemoryLog();
         if (start.index() != 0) {

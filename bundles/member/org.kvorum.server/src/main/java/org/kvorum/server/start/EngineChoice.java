@@ -37,7 +37,10 @@ final class EngineChoice {
         this.options = options;
         this.record = new EngineRecord(parts.environment().disk(), options.ownDirectory());
         if (record.needsRepair(options.config())) {
-            throw new StartException(Damage.Part.STORE, record.path() + " names no storage engine that has a store");
+            throw new StartException(
+                    Damage.Part.STORE,
+                    record.path() + " names no storage engine that has a store",
+                    "correct or delete that file");
         }
         this.recorded = record.read().isPresent();
         var name = record.engineOfData();

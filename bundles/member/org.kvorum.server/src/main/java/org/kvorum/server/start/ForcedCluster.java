@@ -10,9 +10,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
-import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
@@ -118,7 +116,7 @@ final class ForcedCluster {
         voters.addAll(learners);
         voters.remove(own.id());
         voters.remove(0L);
-        voters.forEach(id -> changes.add(new ConfChange(0, ConfChangeType.REMOVE_NODE, id, Bytes.EMPTY)));
+        voters.forEach(id -> changes.add(memberships.forcedRemoval(id)));
         return changes;
     }
 }

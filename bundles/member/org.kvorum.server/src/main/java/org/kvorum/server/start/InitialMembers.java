@@ -59,23 +59,17 @@ public final class InitialMembers {
         }
         var initial = new InitialMembers(parts, options);
         if (recovered instanceof Recovered.Found found) {
-            var place = initial.found(found.term());
-            // A lone founder cannot ask anybody whether it has founded this cluster before, which may have grown since.
-            // With an id of its own, a second history never mixes with the first.
-            return initial.cluster.members().size() == 1
-                    ? new Result(
-                            place.memberId(), parts.environment().random().nextLong() | 1, place.founding(), List.of())
-                    : place;
+            return initial.found(found.term(), found.clusterId());
         }
         if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
             return initial.join();
         }
         initial.refuseIfBootstrapped();
-        return initial.found(0);
+        return initial.found(0, initial.cluster.clusterId());
     }
 
     /** Returns the place of a founder that does not vote up to the term. */
-    private Result found(long term) {
+    private Result found(long term, long clusterId) {
         var founders = new ArrayList<ConfChange>();
         cluster.members().forEach(member -> founders.add(parts.memberships().bootstrapChange(member)));
         var founding = Founding.of(founders);
@@ -83,7 +77,7 @@ public final class InitialMembers {
         if (state.term() < term) {
             founding = new Founding(founding.entries(), new HardState(term, own.id(), state.commit()));
         }
-        return new Result(own.id(), cluster.clusterId(), founding, List.of());
+        return new Result(own.id(), clusterId, founding, List.of());
     }
 
     /** Refuses to start a member that has lost its data under its old id: it could vote twice in the same term. */

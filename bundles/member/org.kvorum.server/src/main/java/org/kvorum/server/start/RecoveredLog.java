@@ -27,6 +27,8 @@ final class RecoveredLog {
     private static final String REMEDY =
             "remove this member from the cluster and add it anew with an empty data directory, or restore the cluster from a snapshot";
 
+    private static final String PUT_BACK = "put back the store that this member has used last, or " + REMEDY;
+
     private final WalFactory wals;
     private final Disk disk;
     private final WalOptions options;
@@ -47,9 +49,8 @@ final class RecoveredLog {
             throw new StartException(
                     Damage.Part.LOG,
                     name() + " says that it is committed up to log index "
-                            + content.hardState().commit() + " but ends at " + last()
-                            + "; restore the missing segments, or "
-                            + REMEDY);
+                            + content.hardState().commit() + " but ends at " + last(),
+                    "restore the missing segments, or " + REMEDY);
         }
     }
 
@@ -72,8 +73,8 @@ final class RecoveredLog {
         if (last() < applied) {
             throw new StartException(
                     Damage.Part.LOG,
-                    store + " has applied log index " + applied + " but " + name() + " ends at " + last()
-                            + "; restore the missing segments, or " + REMEDY);
+                    store + " has applied log index " + applied + " but " + name() + " ends at " + last(),
+                    "restore the missing segments, or " + REMEDY);
         }
         if (start.index() <= applied) {
             return;
@@ -81,14 +82,13 @@ final class RecoveredLog {
         var newest = start;
         var refusal = "failed to find database snapshot file (snap: snapshot file doesn't exist): " + store
                 + (applied == 0 ? " is missing or empty" : " has only applied log index " + applied) + ", and " + name()
-                + " does not hold all of the history up to its snapshot at index " + newest.index()
-                + "; put back the store that this member has used last, or " + REMEDY;
+                + " does not hold all of the history up to its snapshot at index " + newest.index();
         content.wal().close();
         try {
             start = wals.newestSnapshot(disk, options, applied).orElse(WalSnapshot.START);
             content = wals.open(disk, options, start);
         } catch (WalException e) {
-            var refused = new StartException(Damage.Part.STORE, refusal);
+            var refused = new StartException(Damage.Part.STORE, refusal, PUT_BACK);
             refused.initCause(e);
             throw refused;
         }
@@ -96,7 +96,7 @@ final class RecoveredLog {
         if (!content.snapshots().stream()
                 .filter(record -> applied < record.index() && record.index() <= newest.index())
                 .allMatch(this::isMadeFromEntries)) {
-            throw new StartException(Damage.Part.STORE, refusal);
+            throw new StartException(Damage.Part.STORE, refusal, PUT_BACK);
         }
         LOG.atWarn()
                 .addKeyValue("applied-index", applied)
@@ -123,8 +123,8 @@ final class RecoveredLog {
                     Damage.Part.LOG,
                     "the store has applied log index " + index + " of term " + term
                             + ", but that entry has term " + termAt(index) + " in " + name()
-                            + ", so they do not belong together; put back the store that this member has used last, or "
-                            + REMEDY);
+                            + ", so they do not belong together",
+                    PUT_BACK);
         }
     }
 
@@ -141,8 +141,8 @@ final class RecoveredLog {
                         Damage.Part.STORE,
                         "the snapshot file of log index " + start.index()
                                 + " is missing in " + options.snapDirectory()
-                                + ", and up to etcd 3.5 only that file has the true members; restore it, or "
-                                + REMEDY));
+                                + ", and up to etcd 3.5 only that file has the true members",
+                        "restore it, or " + REMEDY));
         start = new WalSnapshot(start.index(), start.term(), snapshot.confState());
         return snapshot.data();
     }

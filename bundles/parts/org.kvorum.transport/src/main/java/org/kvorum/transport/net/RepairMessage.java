@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.Upkeep;
 
 /** The report of a member with {@code --auto-repair} in JSON. Only members of Kvorum request it. */
@@ -26,16 +31,59 @@ public final class RepairMessage {
         json.addProperty("detail", report.detail());
         json.addProperty("term", report.term());
         json.addProperty("blank", report.blank());
-        json.addProperty("applied", report.appliedIndex());
-        json.addProperty("revision", report.revision());
+        json.addProperty("applied", report.data().appliedIndex());
+        json.addProperty("revision", report.data().revision());
+        json.addProperty("exact", report.data().exact());
+        json.addProperty("sizeBytes", report.data().sizeBytes());
         json.addProperty("leads", report.leads());
         json.addProperty("confirmed", report.confirmed());
-        json.add("vacancies", JsonParser.parseString(JsonAnswers.members(report.vacancies())));
+        json.add("cluster", write(report.cluster()));
         json.addProperty("defragmentation", report.upkeep().defragmentation().name());
         json.addProperty("hasRoom", report.upkeep().hasRoom());
         json.addProperty("delayMillis", report.upkeep().delayMillis());
         json.addProperty("resting", report.upkeep().resting());
         return json.toString();
+    }
+
+    private static JsonObject write(RepairReport.Cluster cluster) {
+        var json = new JsonObject();
+        json.addProperty("id", Long.toUnsignedString(cluster.id()));
+        json.addProperty("token", cluster.token());
+        json.add("vacancies", JsonParser.parseString(JsonAnswers.members(cluster.vacancies())));
+        var replacements = new JsonObject();
+        cluster.replacements().forEach((id, mark) -> {
+            var each = new JsonObject();
+            each.addProperty("voter", mark.voter());
+            each.addProperty("repairs", mark.repairs());
+            each.addProperty("time", mark.time().getEpochSecond());
+            replacements.add(Long.toUnsignedString(id), each);
+        });
+        json.add("replacements", replacements);
+        var forcedOut = new JsonArray();
+        cluster.forcedOut().forEach(id -> forcedOut.add(Long.toUnsignedString(id)));
+        json.add("forcedOut", forcedOut);
+        return json;
+    }
+
+    private static RepairReport.Cluster cluster(JsonObject json) {
+        var replacements = new HashMap<Long, Replacement>();
+        json.getAsJsonObject("replacements").asMap().forEach((id, value) -> {
+            var each = value.getAsJsonObject();
+            replacements.put(
+                    Long.parseUnsignedLong(id),
+                    new Replacement(
+                            each.get("voter").getAsBoolean(),
+                            each.get("repairs").getAsInt(),
+                            Instant.ofEpochSecond(each.get("time").getAsLong())));
+        });
+        return new RepairReport.Cluster(
+                Long.parseUnsignedLong(json.get("id").getAsString()),
+                json.get("token").getAsLong(),
+                HttpPeerClient.readMembers(json.get("vacancies")),
+                replacements,
+                json.getAsJsonArray("forcedOut").asList().stream()
+                        .map(id -> Long.parseUnsignedLong(id.getAsString()))
+                        .collect(Collectors.toSet()));
     }
 
     static RepairReport read(JsonObject json) {
@@ -46,11 +94,14 @@ public final class RepairMessage {
                 json.get("detail").getAsString(),
                 json.get("term").getAsLong(),
                 json.get("blank").getAsBoolean(),
-                json.get("applied").getAsLong(),
-                json.get("revision").getAsLong(),
+                new RepairReport.Data(
+                        json.get("applied").getAsLong(),
+                        json.get("revision").getAsLong(),
+                        json.get("exact").getAsBoolean(),
+                        json.get("sizeBytes").getAsLong()),
                 json.get("leads").getAsBoolean(),
                 json.get("confirmed").getAsBoolean(),
-                HttpPeerClient.readMembers(json.get("vacancies")),
+                cluster(json.getAsJsonObject("cluster")),
                 new Upkeep(
                         constant(json.get("defragmentation"), Upkeep.Defragmentation.ACTIVE),
                         json.get("hasRoom").getAsBoolean(),

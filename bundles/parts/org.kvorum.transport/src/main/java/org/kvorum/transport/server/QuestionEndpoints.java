@@ -91,7 +91,11 @@ final class QuestionEndpoints {
     }
 
     private void status(Exchange exchange) {
-        exchange.answer(withCluster(json(StatusMessage.write(service.status()))));
+        var status = service.status();
+        exchange.answer(
+                status.revision() == 0
+                        ? HttpAnswers.text(503, "the member has no usable store; it only votes")
+                        : withCluster(json(StatusMessage.write(status))));
     }
 
     private void repair(Exchange exchange) {

@@ -3,9 +3,12 @@ package org.kvorum.api.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.ClusterVersionSet;
@@ -41,6 +44,12 @@ public interface Membership {
 
     /** Returns the members that have left by a {@link MembershipFactory#vacancy}, and whose address no member has. */
     List<MemberInfo> vacancies();
+
+    /** Returns the marks of the members and vacancies that a repair has added, by their IDs. */
+    Map<Long, Replacement> replacements();
+
+    /** Returns the IDs that a {@link MembershipFactory#forcedRemoval} has removed. */
+    Set<Long> forcedOut();
 
     /** Returns the cluster version as in {@code 3.7.0}, empty while undecided. */
     String clusterVersion();

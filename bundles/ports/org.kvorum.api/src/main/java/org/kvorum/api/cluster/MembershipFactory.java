@@ -3,7 +3,9 @@ package org.kvorum.api.cluster;
 
 import java.util.List;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfChange;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -16,6 +18,14 @@ public interface MembershipFactory {
      * @param learnersMax how many learners the cluster may have
      */
     Membership open(Backend backend, int learnersMax);
+
+    /**
+     * Returns a membership that is kept in memory only, for a member that has no usable store.
+     *
+     * @param legacyStore the data of a snapshot file; empty at the start of the log
+     * @throws IllegalArgumentException if it is malformed
+     */
+    Membership inMemory(Bytes legacyStore, int learnersMax);
 
     /**
      * Reads {@code --initial-cluster}.
@@ -40,6 +50,12 @@ public interface MembershipFactory {
 
     /** Returns the configuration change that adds a member with a given id at run time. */
     ConfChange addition(long requestId, MemberInfo member);
+
+    /** Returns the configuration change by which a repair adds a learner. For etcd it is a plain addition. */
+    ConfChange replacement(MemberInfo learner, Replacement mark);
+
+    /** Returns the removal that {@code --force-new-cluster} writes. For etcd it is a plain removal. */
+    ConfChange forcedRemoval(long id);
 
     /**
      * Returns the configuration change that removes a member which is to be replaced. For etcd it is a plain removal;

@@ -2,9 +2,9 @@
 package org.kvorum.api.member;
 
 /**
- * The data that a member has lost.
+ * The reason why a member cannot run on its data.
  *
- * @param finding the damage and its place, for operators
+ * @param finding what was found and where, for operators; without a remedy
  */
 public record Damage(Part part, String finding) {
     /** The parts of a member's data. */
@@ -12,6 +12,10 @@ public record Damage(Part part, String finding) {
         /** The applied state. The member still knows its votes and the entries that it has acknowledged. */
         STORE,
         /** The log, with the votes. The member must never vote under its id again. */
-        LOG
+        LOG,
+        /** The member ID was removed from the cluster. The files may be intact. */
+        MEMBERSHIP,
+        /** The committed log contradicts that of the leader. Only an operator can choose between the two. */
+        HISTORY
     }
 }

@@ -41,18 +41,21 @@ public record Inspection(
      * @param reports what the members have last said about themselves, sorted by id
      * @param vacancies the members that have left to be replaced, and have no successor yet
      * @param history its own last actions, oldest first; times are in whole milliseconds
+     * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
      */
     public record Repairs(
             boolean enabled,
             long learnersMax,
             List<Report> reports,
             List<MemberInfo> vacancies,
-            List<RepairEvent> history) {
+            List<RepairEvent> history,
+            List<String> quarantined) {
         /** Copies the lists. */
         public Repairs {
             reports = List.copyOf(reports);
             vacancies = List.copyOf(vacancies);
             history = List.copyOf(history);
+            quarantined = List.copyOf(quarantined);
         }
     }
 
@@ -62,8 +65,9 @@ public record Inspection(
      * @param memberId the id in the member list
      * @param state the state of that member
      * @param detail what is wrong, or what it waits for
+     * @param inRaft whether it takes part in Raft, as a member with an intact WAL does during the repair of its store
      */
-    public record Report(long memberId, RepairReport.State state, String detail) {}
+    public record Report(long memberId, RepairReport.State state, String detail, boolean inRaft) {}
 
     /** Returns the same facts for a client that may not see all keys: prefixes are parts of keys. */
     public Inspection withoutPrefixes() {

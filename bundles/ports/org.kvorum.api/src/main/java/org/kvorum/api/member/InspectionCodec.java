@@ -22,8 +22,8 @@ import org.kvorum.bytes.WireWriter;
  * <pre>
  * 1 time in ms   2 joined   3 fault {1 damaged, 2 reason}   4 last index
  * 5 members {1 id, 2 name, 3 peer URLs, 4 client URLs, 5 learner}
- * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail}, 4 history {1 ms, 2 action, 3 reason},
- *            5 vacancies, as members}
+ * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail, 4 in Raft},
+ *            4 history {1 ms, 2 action, 3 reason}, 5 vacancies, as members, 6 quarantined directories}
  * 7 space {1 forecasts {1 limit, 2 free bytes, 3 seconds}, 2 prefixes {1 prefix, 2 bytes, 3 bytes of history}}
  * 8 backup {1 target, 2 timeline, 3 writing, 4 lag in ms, 5 last image in ms, 6 last proof in ms, 7 problems}
  * </pre>
@@ -61,7 +61,8 @@ final class InspectionCodec {
         for (var report : repairs.reports()) {
             out.message(3, body -> body.varint(1, report.memberId())
                     .string(2, report.state().name())
-                    .string(3, report.detail()));
+                    .string(3, report.detail())
+                    .bool(4, report.inRaft()));
         }
         for (var event : repairs.history()) {
             out.message(4, body -> body.varint(1, event.time().toEpochMilli())
@@ -69,6 +70,7 @@ final class InspectionCodec {
                     .string(3, event.reason()));
         }
         repairs.vacancies().forEach(member -> out.message(5, body -> write(body, member)));
+        repairs.quarantined().forEach(path -> out.string(6, path));
     }
 
     private static void write(WireWriter out, SpaceStatus space) {
@@ -117,7 +119,8 @@ final class InspectionCodec {
 
     private static Inspection.Repairs repairs(Bytes in) {
         var reports = all(3, in).flatMap(report -> named(RepairReport.State.values(), findText(2, report))
-                .map(state -> new Inspection.Report(findNumber(1, report), state, findText(3, report))));
+                .map(state -> new Inspection.Report(
+                        findNumber(1, report), state, findText(3, report), findNumber(4, report) != 0)));
         var history = all(4, in)
                 .map(event -> new RepairEvent(
                         Instant.ofEpochMilli(findNumber(1, event)), findText(2, event), findText(3, event)));
@@ -126,7 +129,8 @@ final class InspectionCodec {
                 findNumber(2, in),
                 reports.toList(),
                 all(5, in).map(InspectionCodec::member).toList(),
-                history.toList());
+                history.toList(),
+                all(6, in).map(Bytes::toStringUtf8).toList());
     }
 
     private static SpaceStatus space(Bytes in) {

@@ -2,20 +2,21 @@
 package org.kvorum.api.member;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * The state that a member with {@code --auto-repair} reports to the others.
  *
- * @param memberId its id; 0 while it has none
+ * @param memberId its id; 0 while it is recovering
  * @param detail a sentence for operators: what is wrong, or what it waits for; empty while it is healthy
- * @param term its raft term; 0 while it does not run
+ * @param term its raft term; 0 while it takes no part in Raft
  * @param blank whether it has no entry that a leader has made, and expects none from a backup
  *     ({@code --restore-if-empty})
- * @param appliedIndex its applied index; 0 while it does not run
- * @param revision its revision at about that index
+ * @param data its applied state
  * @param leads whether it is the leader
- * @param confirmed whether a majority had its hash at its last comparison
- * @param vacancies the members that have left to be replaced, and whose address no member has yet
+ * @param confirmed whether a quorum had its hash at its last comparison
+ * @param cluster what it knows about its cluster beyond the member list
  * @param upkeep its part in defragmentations, alarms and hand-overs
  */
 public record RepairReport(
@@ -24,19 +25,52 @@ public record RepairReport(
         String detail,
         long term,
         boolean blank,
-        long appliedIndex,
-        long revision,
+        Data data,
         boolean leads,
         boolean confirmed,
-        List<MemberInfo> vacancies,
+        Cluster cluster,
         Upkeep upkeep) {
-    public RepairReport {
-        vacancies = List.copyOf(vacancies);
+    /** Returns the report of a member that is recovering, and takes no part in Raft. */
+    public static RepairReport idle(State state, String detail, boolean blank) {
+        return new RepairReport(0, state, detail, 0, blank, Data.NONE, false, false, Cluster.NONE, Upkeep.NONE);
     }
 
-    /** Returns the report of a member that does not run. */
-    public static RepairReport idle(State state, String detail, boolean blank) {
-        return new RepairReport(0, state, detail, 0, blank, 0, 0, false, false, List.of(), Upkeep.NONE);
+    /**
+     * The applied state of a member.
+     *
+     * @param revision its revision at about the applied index
+     * @param exact whether the revision is known to be the one at exactly that index
+     * @param sizeBytes the size of its database without free pages
+     */
+    public record Data(long appliedIndex, long revision, boolean exact, long sizeBytes) {
+        /** The state of a member that is recovering. */
+        public static final Data NONE = new Data(0, 0, false, 0);
+    }
+
+    /**
+     * A member's view of its cluster.
+     *
+     * @param id the cluster ID; in the state {@link State#FOUNDING}, the one that it is about to use; else 0
+     * @param token a checksum of its cluster token and its discovery flags; 0 while it is recovering
+     * @param vacancies the members that have left to be replaced, and whose address no member has yet
+     * @param replacements by the IDs of members and vacancies
+     * @param forcedOut the IDs that {@code --force-new-cluster} has removed. Their data belongs to the earlier history
+     */
+    public record Cluster(
+            long id, long token, List<MemberInfo> vacancies, Map<Long, Replacement> replacements, Set<Long> forcedOut) {
+        /** The view of a member that is recovering. */
+        public static final Cluster NONE = of(0);
+
+        public Cluster {
+            vacancies = List.copyOf(vacancies);
+            replacements = Map.copyOf(replacements);
+            forcedOut = Set.copyOf(forcedOut);
+        }
+
+        /** Returns a view that has only the cluster ID. */
+        public static Cluster of(long id) {
+            return new Cluster(id, 0, List.of(), Map.of(), Set.of());
+        }
     }
 
     /** The states of a member. */
@@ -54,6 +88,8 @@ public record RepairReport(
         /** It gets new data or a new id, or catches up as a learner after that. */
         REPAIRING,
         /** It needs a repair, but waits because it has had too many: its disk is probably bad. */
-        HELD_BACK
+        HELD_BACK,
+        /** It needs an operator: a repair could discard good data, or a step of it keeps failing. */
+        BLOCKED
     }
 }

@@ -11,13 +11,16 @@ import java.util.Map;
  * @param reports the last reports by the id in the member list, its own included. Members of etcd, members without the
  *     flag and members that do not answer have none
  * @param history its own last actions, oldest first
+ * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
  */
-public record RepairStatus(boolean enabled, Map<Long, RepairReport> reports, List<RepairEvent> history) {
+public record RepairStatus(
+        boolean enabled, Map<Long, RepairReport> reports, List<RepairEvent> history, List<String> quarantined) {
     /** The status of a member without {@code --auto-repair}. */
-    public static final RepairStatus DISABLED = new RepairStatus(false, Map.of(), List.of());
+    public static final RepairStatus DISABLED = new RepairStatus(false, Map.of(), List.of(), List.of());
 
     public RepairStatus {
         reports = Map.copyOf(reports);
         history = List.copyOf(history);
+        quarantined = List.copyOf(quarantined);
     }
 }

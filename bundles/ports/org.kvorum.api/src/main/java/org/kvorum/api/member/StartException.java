@@ -13,28 +13,28 @@ public final class StartException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    private final Damage.@Nullable Part damaged;
+    private final transient @Nullable Damage damage;
 
     /** Creates an exception with a message for the operator. */
     public StartException(String message) {
         super(message);
-        this.damaged = null;
+        this.damage = null;
     }
 
     /** Creates an exception with a message for the operator, and the failure behind it. */
     public StartException(String message, Throwable cause) {
         super(message, cause);
-        this.damaged = null;
+        this.damage = null;
     }
 
-    /** Creates an exception for data that is damaged or missing, so that a repair would help. */
-    public StartException(Damage.Part damaged, String message) {
-        super(message);
-        this.damaged = damaged;
+    /** Creates an exception for data that is corrupt or missing. The message is the finding, then the remedy. */
+    public StartException(Damage.Part damaged, String finding, String remedy) {
+        super(finding + "; " + remedy);
+        this.damage = new Damage(damaged, finding);
     }
 
-    /** Returns the part that is damaged, if this exception itself says so. */
-    public Optional<Damage.Part> damaged() {
-        return Optional.ofNullable(damaged);
+    /** Returns what is corrupt or missing, if this exception itself says so. */
+    public Optional<Damage> damage() {
+        return Optional.ofNullable(damage);
     }
 }

@@ -12,13 +12,14 @@ import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A member that cannot run, because it has no data or damaged data. Only its port for peers is open. It takes no part
- * in the consensus. Call its methods on its loop; stages may complete on any thread.
+ * A member that cannot run, because it has no data or damaged data. Only its peer port is open. It takes part in Raft
+ * only if its WAL is intact. Call its methods on its loop; stages may complete on any thread.
  */
 @ProviderType
 public interface IdleMember {
@@ -31,10 +32,22 @@ public interface IdleMember {
     /** Returns the damage; empty if the member has no data. */
     Optional<Damage> damage();
 
-    /** Returns the id in the member's log; 0 unless only its store is damaged. */
+    /** Returns the member ID in the WAL; 0 if that is missing or corrupt. */
     long memberId();
 
-    /** Returns the members that have tried to connect to this one since the last call. */
+    /** Returns the cluster ID in the WAL; 0 if that is missing or corrupt. */
+    long clusterId();
+
+    /** Returns the Raft term while the member votes without a store; otherwise 0. Any thread. */
+    long term();
+
+    /**
+     * Returns whether something else has changed the data directory since it was last read, for example by mounting a
+     * volume. All other facts are then out of date. Blocks.
+     */
+    boolean hasChanged() throws IOException;
+
+    /** Returns the members that have tried to connect to this one since the last call, or are connected. */
     List<PeerCall> takeCalls();
 
     /**
@@ -47,25 +60,36 @@ public interface IdleMember {
     CompletionStage<Void> proposeVacancy(MemberInfo through, long clusterId, long oldId);
 
     /** Proposes, through another member, to add a learner. */
-    CompletionStage<Void> proposeLearner(MemberInfo through, long clusterId, MemberInfo learner);
+    CompletionStage<Void> proposeLearner(MemberInfo through, long clusterId, MemberInfo learner, Replacement mark);
 
     /** Proposes, through another member, to record that this member has started under an id. */
     CompletionStage<Void> proposeStart(MemberInfo through, long clusterId, long id);
 
     /**
-     * Gets the database of a member of Kvorum, sets the damaged store aside, and lets the log continue from that
-     * database. Waits for some seconds; a transfer that takes longer goes on, and a later call finds its result.
-     *
-     * @return the folder with the damaged store; empty or failed if the database has not arrived yet
+     * Requests the database of a member of Kvorum. Completes when it has arrived, or after some seconds; the transfer
+     * then continues, and another call waits for it again. Fails if the transfer has failed.
      */
-    CompletionStage<Optional<Path>> fetchStore(MemberInfo source);
+    CompletionStage<Void> fetchStore(MemberInfo source);
+
+    /** Returns whether a database has arrived: on request, or as the snapshot of a leader. */
+    boolean hasReceivedStore();
 
     /**
-     * Moves the store, or all data, to a folder for damaged files, and deletes the oldest ones there. Blocks.
+     * Quarantines the corrupt store, and lets the WAL continue from the received database. Blocks.
      *
-     * @return the folder
+     * @return the directory with the corrupt store
      */
-    Path setAside(Damage.Part part) throws IOException;
+    Path installStore() throws IOException;
+
+    /**
+     * Quarantines the store, or all data. Deletes the oldest quarantined data of which the cluster is known to have a
+     * copy. Blocks.
+     *
+     * @param part {@link Damage.Part#STORE}, or any other for all data
+     * @param doubtful whether the data may have writes that the cluster lacks; only an operator deletes it then
+     * @return the directory
+     */
+    Path setAside(Damage.Part part, boolean doubtful) throws IOException;
 
     /**
      * Returns whether the target of {@code --backup-to} has a timeline. Blocks.

@@ -8,15 +8,19 @@ import org.osgi.annotation.versioning.ProviderType;
 /** How a member starts after its recovery. */
 @ProviderType
 public sealed interface Recovered {
-    /** With its own log and id. */
+    /** From whatever its data directory has now. */
     record Restart() implements Recovered {}
 
     /**
      * As a founder.
      *
      * @param term the highest term that another founder has reached; the member does not vote in it
+     * @param clusterId the ID of the new history, on which the initial members have agreed
      */
-    record Found(long term) implements Recovered {}
+    record Found(long term, long clusterId) implements Recovered {}
+
+    /** Not at all: the cluster has confirmed that the member was removed, and expects none at its address. */
+    record Removed() implements Recovered {}
 
     /** With an empty log, under an id that the cluster lists and that has promised nothing. */
     record Join(long memberId, long clusterId, List<MemberInfo> members) implements Recovered {

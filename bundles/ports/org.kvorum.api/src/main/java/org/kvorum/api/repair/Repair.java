@@ -31,7 +31,4 @@ public interface Repair {
      * and no doubt is left; or it is the only member. A copy of wrong data would outvote the right one. Never blocks.
      */
     boolean isTrusted();
-
-    /** Returns whether {@code --members-file} names this member. Blocks. */
-    boolean isWanted();
 }

@@ -10,6 +10,6 @@ import org.osgi.annotation.versioning.ProviderType;
 /** Opens the repair of members. Thread-safe. */
 @ProviderType
 public interface RepairFactory {
-    /** Opens the repair of one member, and reads its history from the data directory. Blocks; changes no file. */
+    /** Opens the repair of one member. Changes no file. */
     Repair open(MemberSettings settings, Environment environment, MembershipFactory memberships, Metrics metrics);
 }

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.repair;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Member;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.PeerClient;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A running member, with the means that its repair needs and clients do not have. Thread-safe; nothing blocks. */
+/**
+ * A running member, with the means that its repair needs and clients do not have. Thread-safe; nothing blocks unless it
+ * says so.
+ */
 @ProviderType
 public interface SupervisedMember {
     /** Returns the member. */
@@ -27,8 +32,11 @@ public interface SupervisedMember {
     /** Returns whether the connection to a member works. */
     boolean isConnected(long id);
 
-    /** Returns the members that have left to be replaced, and whose address no member has yet. */
-    List<MemberInfo> vacancies();
+    /** Returns the applied membership, to read it. */
+    Membership membership();
+
+    /** Returns the directories with quarantined data that only an operator deletes. Blocks. */
+    List<Path> quarantined() throws IOException;
 
     /** Returns how fast the member writes and applies entries. */
     Pace pace();
@@ -36,7 +44,10 @@ public interface SupervisedMember {
     /** Returns the damage that the member has found. */
     Optional<Damage> damage();
 
-    /** Declares the store damaged, because it differs from that of the majority. The member then serves no data. */
+    /**
+     * Declares the store corrupt, because it differs from that of a quorum. The member then serves no data, also after
+     * a restart. Blocks.
+     */
     void differs(String finding);
 
     /** Proposes to make this learner a voter; completes when that is applied here. */

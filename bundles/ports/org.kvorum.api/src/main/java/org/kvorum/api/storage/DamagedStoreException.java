@@ -14,13 +14,22 @@ public final class DamagedStoreException extends StorageException {
     private static final String REMEDY =
             "; the data of this member is damaged: remove the member from the cluster and add it anew with an empty data directory, or restore the cluster from a snapshot";
 
+    private final String finding;
+
     /** @param finding the damage and its place; the message adds what to do */
     public DamagedStoreException(String finding) {
         super(finding + REMEDY);
+        this.finding = finding;
     }
 
     /** @param finding the damage and its place; the message adds what to do */
     public DamagedStoreException(String finding, Throwable cause) {
         super(finding + REMEDY, cause);
+        this.finding = finding;
+    }
+
+    /** Returns the message without the remedy. */
+    public String finding() {
+        return finding;
     }
 }

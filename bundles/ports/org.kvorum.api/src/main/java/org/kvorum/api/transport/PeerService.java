@@ -19,7 +19,7 @@ public interface PeerService {
     /** Returns the members, as this member has applied them. */
     List<MemberInfo> members();
 
-    /** Returns the state of this member. */
+    /** Returns the state of this member. Its revision is 0 if it has no usable store, and only votes. */
     MemberStatus status();
 
     /** Returns the versions this member knows. */

@@ -8,7 +8,20 @@ public final class DamagedLogException extends WalException {
     @Serial
     private static final long serialVersionUID = 1;
 
-    public DamagedLogException(String message) {
-        super(message);
+    private static final String REMEDY =
+            "; restore the file from a copy, or remove this member from the cluster and add it"
+                    + " again with an empty data directory, or restore the cluster from a snapshot";
+
+    private final String finding;
+
+    /** @param finding the corruption and its place; the message adds what to do */
+    public DamagedLogException(String finding) {
+        super(finding + REMEDY);
+        this.finding = finding;
+    }
+
+    /** Returns the message without the remedy. */
+    public String finding() {
+        return finding;
     }
 }

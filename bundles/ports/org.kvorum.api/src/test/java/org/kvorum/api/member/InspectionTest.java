@@ -24,9 +24,10 @@ final class InspectionTest {
                 new Inspection.Repairs(
                         true,
                         2,
-                        List.of(new Inspection.Report(-2, RepairReport.State.HELD_BACK, "for 15s")),
+                        List.of(new Inspection.Report(-2, RepairReport.State.HELD_BACK, "for 15s", true)),
                         List.of(new MemberInfo(3, "m3", List.of("p3"), List.of(), false)),
-                        List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays"))),
+                        List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays")),
+                        List.of("/d/damaged/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
                         List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
@@ -54,6 +55,6 @@ final class InspectionTest {
                 .toBytes();
 
         assertThat(Inspection.decode(response).repairs())
-                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of(), List.of()));
+                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of(), List.of(), List.of()));
     }
 }

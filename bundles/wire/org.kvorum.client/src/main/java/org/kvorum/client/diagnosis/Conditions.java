@@ -4,6 +4,7 @@ package org.kvorum.client.diagnosis;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
@@ -32,17 +33,29 @@ record Conditions(Facts facts, List<Observation> observations) {
         var reason = repair(member.id(), seen)
                 .or(() -> damage(member.id(), seen))
                 .orElseGet(() -> seen.map(Conditions::answering).orElseGet(() -> silent(member)));
-        return new MemberState(info, reason.condition(), reason.detail(), seen);
+        boolean votes =
+                switch (reason.condition()) {
+                    case HEALTHY, CONNECTED -> true;
+                    case LEADERLESS, STALLED, DOWN -> false;
+                    case DAMAGED, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
+                        seen.map(Observation::hasLeader)
+                                .orElseGet(() -> reports(member.id(), seen).anyMatch(Inspection.Report::inRaft));
+                };
+        return new MemberState(info, reason.condition(), reason.detail(), seen, votes);
     }
 
     private record Reason(Condition condition, String detail) {}
 
     /** A member that answers speaks for itself. For one whose client port is closed, the others do. */
-    private Optional<Reason> repair(long id, Optional<Observation> seen) {
+    private Stream<Inspection.Report> reports(long id, Optional<Observation> seen) {
         return seen.map(List::of).orElse(observations).stream()
                 .flatMap(witness -> witness.inspection().stream())
                 .flatMap(inspection -> inspection.repairs().reports().stream())
-                .filter(report -> report.memberId() == id)
+                .filter(report -> report.memberId() == id);
+    }
+
+    private Optional<Reason> repair(long id, Optional<Observation> seen) {
+        return reports(id, seen)
                 .flatMap(
                         report -> conditionOf(report).map(condition -> new Reason(condition, report.detail())).stream())
                 .findFirst();
@@ -55,6 +68,7 @@ record Conditions(Facts facts, List<Observation> observations) {
             case DAMAGED, EMPTY, FOUNDING -> Optional.of(Condition.WAITING);
             case REPAIRING -> Optional.of(Condition.REPAIRING);
             case HELD_BACK -> Optional.of(Condition.HELD_BACK);
+            case BLOCKED -> Optional.of(Condition.BLOCKED);
         };
     }
 

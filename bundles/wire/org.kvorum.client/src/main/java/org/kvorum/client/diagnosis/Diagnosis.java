@@ -96,7 +96,8 @@ public record Diagnosis(
         String voters =
                 " of " + Phrases.count(roster.voters().size(), "voter") + ", and needs " + roster.quorum() + ".";
         String tolerance = " It tolerates " + (tolerated == 0 ? "no failure" : Phrases.count(tolerated, "failure"))
-                + " now: it can count on " + roster.working() + voters;
+                + " now: it can count on " + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum()))
+                + voters;
         return switch (verdict) {
             case HEALTHY -> "The cluster is healthy." + tolerance;
             case DEGRADED -> "The cluster works, but needs attention." + tolerance;

@@ -16,10 +16,33 @@ final class MemberChecks {
     private MemberChecks() {}
 
     static List<Finding> of(Facts facts, Roster roster) {
-        return Stream.concat(
+        return Stream.of(
                         roster.members().stream().flatMap(member -> condition(facts, roster, member).stream()),
-                        roster.vacancies().stream().map(MemberChecks::vacancy))
+                        roster.vacancies().stream().map(MemberChecks::vacancy),
+                        roster.members().stream().flatMap(MemberChecks::quarantined))
+                .flatMap(findings -> findings)
                 .toList();
+    }
+
+    private static Stream<Finding> quarantined(MemberState member) {
+        return member.observation().flatMap(Observation::inspection).stream()
+                .flatMap(inspection -> inspection.repairs().quarantined().stream())
+                .map(directory -> new Finding(
+                        WARNING,
+                        Topic.DATA,
+                        member.name(),
+                        "A repair has quarantined data that may have writes which the cluster lacks: " + directory
+                                + ".",
+                        "Check that the cluster has the keys that you expect. Then delete that directory."));
+    }
+
+    /** Returns whether the cluster would lose its quorum without this member. */
+    private static boolean isNeeded(Roster roster, MemberState member) {
+        return member.votes() && !member.info().learner() && roster.voting() == roster.quorum() && roster.working() > 0;
+    }
+
+    private static String keepRunning(Roster roster, MemberState member) {
+        return isNeeded(roster, member) ? "Do not stop or restart it now: the quorum needs its vote. " : "";
     }
 
     private static Finding vacancy(MemberInfo left) {
@@ -57,19 +80,22 @@ final class MemberChecks {
                         CRITICAL,
                         Topic.DATA,
                         "Its data is damaged",
-                        roster.majorityWorks()
-                                ? "Stop it, " + replacement(member)
-                                : "Stop it, and keep its files. Then look again: without it,"
-                                        + " the majority may be lost.");
+                        isNeeded(roster, member)
+                                ? keepRunning(roster, member) + "Bring the other members back first."
+                                : roster.majorityWorks()
+                                        ? "Stop it, " + replacement(member)
+                                        : "Stop it, and keep its files. Then look again: without it,"
+                                                + " the majority may be lost.");
             case WAITING ->
                 about(
                         member,
                         WARNING,
                         Topic.REPAIR,
                         "It needs a repair, and waits until that is safe",
-                        roster.majorityWorks()
+                        roster.majorityWorks() && !isNeeded(roster, member)
                                 ? "Nothing: it repairs itself. If it goes on waiting, its log says for what."
-                                : "Bring the other members back: a repair needs a healthy majority of them.");
+                                : keepRunning(roster, member)
+                                        + "Bring the other members back: a repair needs a healthy majority of them.");
             case REPAIRING ->
                 about(
                         member,
@@ -84,6 +110,14 @@ final class MemberChecks {
                         Topic.REPAIR,
                         "It has needed too many repairs, so the next one is held back",
                         "Its disk is probably bad: replace that, and start the member with an empty data directory.");
+            case BLOCKED ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.REPAIR,
+                        "It cannot repair itself",
+                        keepRunning(roster, member)
+                                + "Remove that cause; see \"When a member needs an operator\" in docs/operate/self-repair.md.");
             case DOWN ->
                 about(
                         member,

@@ -11,8 +11,10 @@ import org.kvorum.api.member.MemberInfo;
  * @param condition how it is
  * @param detail the reason for the condition; may be empty
  * @param observation what it has said; empty if it has not answered
+ * @param votes whether it counts for a quorum, or would as a voter. One with a corrupt store and an intact WAL does
  */
-public record MemberState(MemberInfo info, Condition condition, String detail, Optional<Observation> observation) {
+public record MemberState(
+        MemberInfo info, Condition condition, String detail, Optional<Observation> observation, boolean votes) {
     /** How a member is. */
     public enum Condition {
         /** It answers, has a leader, and knows of no fault. */
@@ -31,6 +33,8 @@ public record MemberState(MemberInfo info, Condition condition, String detail, O
         REPAIRING,
         /** It needs a repair, but has had too many. */
         HELD_BACK,
+        /** It needs a repair that only an operator can make or allow. */
+        BLOCKED,
         /** Nobody reaches it. */
         DOWN
     }
@@ -52,6 +56,6 @@ public record MemberState(MemberInfo info, Condition condition, String detail, O
 
     /** Returns whether it runs with its log, however well. */
     public boolean answers() {
-        return observation.isPresent() || condition == Condition.CONNECTED || condition == Condition.STALLED;
+        return observation.isPresent() || votes() || condition == Condition.STALLED;
     }
 }

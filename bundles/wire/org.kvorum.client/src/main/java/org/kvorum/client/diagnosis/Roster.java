@@ -73,6 +73,10 @@ record Roster(List<MemberState> members, List<Observation> strangers) {
         return (int) voters().stream().filter(MemberState::works).count();
     }
 
+    int voting() {
+        return (int) voters().stream().filter(MemberState::votes).count();
+    }
+
     int answering() {
         return (int) voters().stream().filter(MemberState::answers).count();
     }
@@ -85,7 +89,7 @@ record Roster(List<MemberState> members, List<Observation> strangers) {
     boolean majorityWorks() {
         boolean connectionsKnown =
                 observations().stream().anyMatch(seen -> seen.measurements().isPresent());
-        return hasLeader() && (working() >= quorum() || (!connectionsKnown && answering() < quorum()));
+        return hasLeader() && (voting() >= quorum() || (!connectionsKnown && answering() < quorum()));
     }
 
     boolean majorityLost() {

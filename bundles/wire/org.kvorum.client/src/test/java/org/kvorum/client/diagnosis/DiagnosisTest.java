@@ -163,6 +163,26 @@ final class DiagnosisTest {
                         "DEGRADED 0; CRITICAL REPAIR m3",
                         "disk is probably bad"),
                 row(
+                        "blocked",
+                        three().reported(3, State.BLOCKED),
+                        "DEGRADED 0; CRITICAL REPAIR m3",
+                        "cannot repair itself: its detail"),
+                row(
+                        "a corrupt store in the quorum",
+                        three().with(2, m -> m.fault = DAMAGE).down(3),
+                        "DEGRADED 0; CRITICAL DATA m2; WARNING MEMBER m3",
+                        "Do not stop or restart it"),
+                row(
+                        "a vote without a store",
+                        three().votesOnly(2, State.DAMAGED).down(3),
+                        "DEGRADED 0; WARNING REPAIR m2; WARNING MEMBER m3",
+                        "Do not stop or restart it"),
+                row(
+                        "doubtful data in the quarantine",
+                        three().with(2, m -> m.quarantined = List.of("/d/damaged/1")),
+                        "DEGRADED 1; WARNING DATA m2",
+                        "/d/damaged/1"),
+                row(
                         "an open peer port is no vote",
                         three().reported(2, State.EMPTY)
                                 .reported(3, State.EMPTY)

@@ -58,6 +58,7 @@ final class Scene {
         Duration certificate = Duration.ofDays(90);
         SpaceStatus space = SpaceStatus.UNKNOWN;
         List<RepairEvent> history = List.of();
+        List<String> quarantined = List.of();
         String target = "";
         boolean writing;
         Duration lag = Duration.ZERO;
@@ -111,8 +112,14 @@ final class Scene {
     }
 
     Scene reported(long id, RepairReport.State state) {
-        reports.add(new Inspection.Report(id, state, "its detail"));
+        reports.add(new Inspection.Report(id, state, "its detail", false));
         return down(id);
+    }
+
+    /** Lets a member vote without a store. */
+    Scene votesOnly(long id, RepairReport.State state) {
+        reports.add(new Inspection.Report(id, state, "its detail", true));
+        return hidden(id);
     }
 
     Scene vacated(long id) {
@@ -167,7 +174,7 @@ final class Scene {
                 actor.fault,
                 actor.lastIndex,
                 members,
-                new Inspection.Repairs(actor.autoRepair, 1, reports, vacancies, actor.history),
+                new Inspection.Repairs(actor.autoRepair, 1, reports, vacancies, actor.history, actor.quarantined),
                 actor.space,
                 new BackupStatus(
                         actor.target,

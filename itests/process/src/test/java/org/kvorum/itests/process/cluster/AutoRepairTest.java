@@ -6,6 +6,7 @@ import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 
 import io.etcd.jetcd.cluster.Member;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,6 +117,45 @@ class AutoRepairTest {
 
         cluster.awaitReplaced(member, id);
         assertWhole();
+    }
+
+    @Test
+    void volumeThatReturnsAfterItsMemberWasReplacedIsRepaired(@TempDir Path directory) throws Exception {
+        var member = cluster.anyBut(cluster.awaitLeader());
+        long id = cluster.idOf(member);
+        member.kill();
+        var volume = Files.move(member.unit().dataDirectory(), directory.resolve("volume"));
+        member.spawn();
+        cluster.awaitReplaced(member, id);
+        id = cluster.idOf(member);
+
+        member.kill();
+        member.wipe();
+        Files.move(volume, member.unit().dataDirectory());
+        member.spawn();
+
+        cluster.awaitReplaced(member, id);
+        assertWhole();
+    }
+
+    @Test
+    void memberWithoutAStoreVotesWhileAnotherOneIsDown() throws Exception {
+        var ids = cluster.ids();
+        var leader = cluster.awaitLeader();
+        var corrupt = cluster.anyBut(leader);
+        var down = cluster.anyBut(leader, corrupt);
+        corrupt.kill();
+        down.kill();
+        Files.writeString(corrupt.unit().dataDirectory().resolve("member/snap/db"), "garbage".repeat(10_000));
+
+        corrupt.spawn();
+        Asked.putSoon(leader, "written", "with the vote of a member that has no store");
+
+        assertThat(corrupt.hasLogged(READY)).isFalse();
+        down.spawn();
+        corrupt.awaitLine(STORE_REBUILT, PATIENCE);
+        assertWhole();
+        assertThat(cluster.ids()).isEqualTo(ids);
     }
 
     @Test

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.member.MemberSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The file {@code member/kvorum/repair-state}: a {@link RepairState} and its checksum. Thread-safe. */
+final class RepairStateFile {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairStateFile.class);
+
+    private final Disk disk;
+    private final MemberSettings settings;
+    private volatile RepairState state = RepairState.NONE;
+
+    RepairStateFile(Disk disk, MemberSettings settings) {
+        this.disk = disk;
+        this.settings = settings;
+    }
+
+    Path path() {
+        return settings.ownDirectory().resolve("repair-state");
+    }
+
+    /** Returns the state that was last read or written. */
+    RepairState get() {
+        return state;
+    }
+
+    /** Reads the file again, because the data directory may be another one now. Blocks. */
+    synchronized void reload() {
+        try {
+            if (!disk.exists(path())) {
+                state = RepairState.NONE;
+                return;
+            }
+            var content = SmallFiles.read(disk, path());
+            var text = content.lines().findFirst().orElse("");
+            if (!content.equals(withChecksum(text))) {
+                throw new IOException("wrong checksum");
+            }
+            state = RepairState.parse(text);
+        } catch (IOException | IllegalArgumentException | DateTimeException e) {
+            state = RepairState.NONE;
+            warn("cannot read the state of the repair; ignoring it", e);
+        }
+    }
+
+    /** Makes a change durable. Blocks. */
+    synchronized void update(UnaryOperator<RepairState> change) throws IOException {
+        var next = change.apply(state);
+        if (!next.equals(state)) {
+            disk.createDirectories(settings.ownDirectory());
+            SmallFiles.replace(disk, path(), withChecksum(next.text()));
+            disk.syncDirectory(settings.ownDirectory());
+            disk.syncDirectory(settings.dataDirectory().resolve("member"));
+            disk.syncDirectory(settings.dataDirectory());
+            state = next;
+        }
+    }
+
+    /** Like {@link #update}, for a change that has happened already. A failure is logged. */
+    synchronized void note(UnaryOperator<RepairState> change) {
+        try {
+            update(change);
+        } catch (IOException e) {
+            state = change.apply(state);
+            warn("cannot save the state of the repair", e);
+        }
+    }
+
+    private static String withChecksum(String text) {
+        var crc = new CRC32C();
+        crc.update(text.getBytes(StandardCharsets.UTF_8));
+        return text + "\ncrc32c=" + Long.toHexString(crc.getValue()) + "\n";
+    }
+
+    private void warn(String message, Exception cause) {
+        LOG.atWarn()
+                .addKeyValue("path", path())
+                .addKeyValue("error", cause.toString())
+                .log(message);
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kvorum.api.wal.WalFactory;
+import org.kvorum.api.wal.WalOptions;
+import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.raft.Entry;
+import org.kvorum.server.start.Identity;
+import org.kvorum.wal.FileWalFactory;
+
+/**
+ * What the WAL of a volume holds, read without the member.
+ *
+ * @param start the last snapshot
+ * @param hasMembers whether the file of that snapshot is intact too
+ */
+record WalCopy(Identity identity, WalSnapshot start, List<Entry> entries, long commit, boolean hasMembers) {
+    private static final WalOptions OPTIONS =
+            new WalOptions(Path.of("/data/member/wal"), Path.of("/data/member/snap"), 128 << 10, 0, 0, false);
+
+    /** Returns the WAL outside the quarantine; empty if it is missing or corrupt. */
+    static Optional<WalCopy> of(Map<Path, Bytes> files) {
+        var disk = new MemoryDisk();
+        files.forEach((path, content) -> {
+            if (path.startsWith(OPTIONS.walDirectory()) || path.toString().endsWith(".snap")) {
+                disk.setContent(path, content.toByteArray());
+            }
+        });
+        var wals = new FileWalFactory();
+        try {
+            if (!wals.exists(disk, OPTIONS)) {
+                return Optional.empty();
+            }
+            var start = wals.newestSnapshot(disk, OPTIONS, Long.MAX_VALUE).orElse(WalSnapshot.START);
+            var content = wals.open(disk, OPTIONS, start);
+            content.wal().close();
+            long commit = content.hardState().commit();
+            return start.index() + content.entries().size() < commit
+                    ? Optional.empty()
+                    : Optional.of(new WalCopy(
+                            Identity.decode(content.metadata()),
+                            start,
+                            content.entries(),
+                            commit,
+                            hasMembers(wals, disk, start)));
+        } catch (IOException corrupt) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasMembers(WalFactory wals, MemoryDisk disk, WalSnapshot start) {
+        try {
+            return start.index() == 0 || wals.readSnapshot(disk, OPTIONS, start).isPresent();
+        } catch (IOException corrupt) {
+            return false;
+        }
+    }
+
+    /** Returns whether this WAL has all that is committed in another one. */
+    boolean covers(WalCopy other) {
+        return identity.clusterId() == other.identity.clusterId()
+                && other.commit <= start.index() + entries.size()
+                && other.entries.stream()
+                        .filter(entry -> start.index() < entry.index() && entry.index() <= other.commit)
+                        .allMatch(entry -> entry.equals(entries.get((int) (entry.index() - start.index() - 1))));
+    }
+}
