@@ -143,7 +143,7 @@ class Session:
             if self.server.poll() is not None:
                 break
             time.sleep(0.1)
-        self.log.flush()
+        self.stop()
         with open(self.log.name, errors="replace") as log:
             raise SystemExit(f"{self.binary} did not start:\n{log.read()[-2000:]}")
 
