@@ -133,9 +133,24 @@ final class SimNetwork {
         votes.put(machine, vote);
     }
 
-    /** Returns the last vote that a machine has granted. */
-    Optional<Message.VoteResponse> lastVoteOf(String machine) {
-        return Optional.ofNullable(votes.get(machine));
+    /** Returns whether a machine has granted a vote in a term. */
+    boolean hasVoted(String machine, long term) {
+        var vote = votes.get(machine);
+        return vote != null && vote.term() == term;
+    }
+
+    /** Checks that a member which has just started knows the last vote that it has granted under its id. */
+    void checkVote(Machine machine, Consumer<String> violated) {
+        var member = machine.process().orElseThrow();
+        var vote = votes.get(machine.name());
+        if (vote != null && vote.from() == member.memberId()) {
+            var unused = member.diagnostics().raft().thenAccept(status -> {
+                var state = status.hardState();
+                if (state.term() < vote.term() || (state.term() == vote.term() && state.vote() != vote.to())) {
+                    violated.accept(machine.name() + " has sent " + vote + ", but starts with " + state);
+                }
+            });
+        }
     }
 
     /**

@@ -116,15 +116,17 @@ final class World {
         return "http://10.0.0." + number + ":2380";
     }
 
-    private String founders() {
-        return IntStream.rangeClosed(1, scenario.get(Scenario.MEMBERS))
+    static String founders(int size) {
+        return IntStream.rangeClosed(1, size)
                 .mapToObj(i -> "m" + i + "=" + peerUrl(i))
                 .collect(Collectors.joining(","));
     }
 
     private void addFounders(String token) {
         for (int i = 1; i <= scenario.get(Scenario.MEMBERS); i++) {
-            var arguments = List.of("--initial-cluster=" + founders(), "--initial-cluster-token=" + token);
+            var arguments = List.of(
+                    "--initial-cluster=" + founders(scenario.get(Scenario.MEMBERS)),
+                    "--initial-cluster-token=" + token);
             machines.add(new Machine(run, network, i, true, () -> arguments));
         }
     }
@@ -647,22 +649,9 @@ final class World {
     private void attend(Machine machine) {
         if (machine.hasNewMember()) {
             witness.attend(machine);
-            checkVote(machine);
+            network.checkVote(machine, message -> violation("invariant", message));
             faults.damages().started(machine);
         }
-    }
-
-    /** Checks that a member which has just started knows the last vote that it has granted under its id. */
-    private void checkVote(Machine machine) {
-        long id = machine.process().orElseThrow().memberId();
-        network.lastVoteOf(machine.name()).filter(vote -> vote.from() == id).ifPresent(vote -> {
-            var unused = machine.process().orElseThrow().diagnostics().raft().thenAccept(status -> {
-                var state = status.hardState();
-                if (state.term() < vote.term() || (state.term() == vote.term() && state.vote() != vote.to())) {
-                    violation("invariant", machine.name() + " has sent " + vote + ", but starts with " + state);
-                }
-            });
-        });
     }
 
     void kill(Machine machine) {

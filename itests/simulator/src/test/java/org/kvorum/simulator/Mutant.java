@@ -1141,7 +1141,7 @@ enum Mutant implements Sabotage {
     }
 
     /** Changes the answers that an idle member gets from the others. */
-    private static RepairFactory answers(
+    static RepairFactory answers(
             RepairFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
         return recoveries(repairs, (idle, repair) -> {
             var peers = wrap(

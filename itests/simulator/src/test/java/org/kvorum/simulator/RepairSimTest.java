@@ -5,11 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.repair.IdleMember;
+import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.server.start.Parts;
@@ -51,8 +60,7 @@ final class RepairSimTest {
     @Test
     void firstMemberOfAGrownClusterFindsItsVacancy() {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE, machine -> {
-            var all = "m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3));
-            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(all)));
+            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(World.founders(3))));
             machine.setOwnFlags(
                     machine.name().equals("m1")
                             ? "--initial-cluster=m1=" + World.peerUrl(1)
@@ -113,6 +121,66 @@ final class RepairSimTest {
             }
         }
         cluster.await(() -> cluster.actions(action) == 1);
+    }
+
+    /**
+     * An initial member may have voted before the member list shows its start. The mutant hides that it is an initial
+     * member, so it takes its ID again. The check must notice that, although the member that still campaigns in that
+     * term is not the one that got the vote.
+     */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void voteIsNotForgottenWhileAnyMemberCampaignsInItsTerm(boolean mutant) {
+        var unstarted = new HashSet<Long>();
+        var sabotage = new Sabotage() {
+            @Override
+            public RepairFactory on(RepairFactory repairs) {
+                var hiding = Mutant.answers(
+                        repairs,
+                        (method, answer) -> method.equals("members")
+                                ? answer.thenApply(list -> hideStart((PeerClient.MemberList) list, unstarted, mutant))
+                                : answer);
+                return Mutant.recoveries(
+                        hiding,
+                        (idle, repair) ->
+                                repair.recover(Interception.wrap(IdleMember.class, idle, (method, arguments, call) -> {
+                                    unstarted.removeIf(id -> method.equals("proposeStart"));
+                                    return call.with(arguments);
+                                })));
+            }
+        };
+        var cluster = new ScriptedCluster(SCENARIO.with(Scenario.MEMBERS, 5).with(Scenario.PRE_VOTE, true), sabotage);
+        var followers = new ArrayList<>(cluster.machines());
+        followers.remove(cluster.machineOf(cluster.leader()));
+        long term = cluster.leader().term();
+        var voter = followers.stream()
+                .filter(each -> cluster.network().hasVoted(each.name(), term))
+                .findFirst()
+                .orElseThrow();
+        followers.remove(voter);
+        cluster.machines().forEach(each -> cluster.network()
+                .cut(each.name(), followers.get(0).name()));
+        cluster.runFor(Duration.ofSeconds(3));
+        unstarted.add(voter.lastId());
+
+        empty(cluster, voter);
+        cluster.await(() -> voter.hasNewMember() || voter.process().isPresent());
+
+        var violations = new ArrayList<String>();
+        cluster.network().checkVote(voter, violations::add);
+        cluster.runFor(Duration.ofSeconds(1));
+        assertThat(violations).hasSize(mutant ? 1 : 0);
+    }
+
+    private static PeerClient.MemberList hideStart(PeerClient.MemberList list, Set<Long> ids, boolean hideName) {
+        return new PeerClient.MemberList(
+                list.clusterId(),
+                list.members().stream()
+                        .map(each -> ids.contains(each.id())
+                                ? new MemberInfo(
+                                        each.id(), hideName ? "" : each.name(), each.peerUrls(), List.of(), false)
+                                : each)
+                        .toList());
     }
 
     private static void empty(ScriptedCluster cluster, Machine machine) {

@@ -17,7 +17,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.env.sim.Simulation;
 
-/** Three members in virtual time, without random faults or clients. A test says what happens. */
+/** A cluster in virtual time, without random faults or clients. A test says what happens. */
 final class ScriptedCluster {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -56,15 +56,15 @@ final class ScriptedCluster {
         });
         network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
         arguments.addAll(List.of(flags));
-        arguments.add(
-                "--initial-cluster=m1=%s,m2=%s,m3=%s".formatted(World.peerUrl(1), World.peerUrl(2), World.peerUrl(3)));
-        for (int number = 1; number <= 3; number++) {
+        int size = scenario.get(Scenario.MEMBERS);
+        arguments.add("--initial-cluster=" + World.founders(size));
+        for (int number = 1; number <= size; number++) {
             var machine = new Machine(run, network, number, true, () -> arguments);
             machines.add(machine);
             prepare.accept(machine);
             assertThat(machine.start()).isEmpty();
         }
-        await(() -> members().size() == 3 && members().stream().anyMatch(Member::isLeader));
+        await(() -> members().size() == size && members().stream().anyMatch(Member::isLeader));
     }
 
     /** Returns a new machine that only restores. */
