@@ -119,14 +119,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} knows of a problem with the backup.'
-          description: The target is away, an object is missing, or a proof has failed. kvorumctl doctor says which.
+          description: A restore may fail now, or the member refuses to write to the target. kvorumctl doctor says why.
       - alert: KvorumBackupIsNotWritten
         expr: max without (instance, pod) (kvorum_backup_writing) == 0 and max without (instance, pod) (kvorum_backup_lag_seconds) > 15
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: No member writes the backup.
-          description: Look at the logs of the members. One that is damaged, or not sure of its data, writes nothing.
+          description: Look at the logs of the members. One that is corrupt, or finds another cluster in the target, writes nothing.
+      - alert: KvorumBackupIsNotShared
+        expr: max without (instance, pod) (kvorum_backup_last_image_timestamp_seconds and kvorum_backup_writing == 1) != min without (instance, pod) (kvorum_backup_last_image_timestamp_seconds and kvorum_backup_writing == 1)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: Several members write the backup, and see different snapshots.
+          description: They do not share the target, and may write to their own disks. Mount it on all hosts.
       - alert: KvorumBackupHadAGap
         expr: increase(kvorum_backup_gaps_total[1h]) > 0
         labels: {severity: warning}

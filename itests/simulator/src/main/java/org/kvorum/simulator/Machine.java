@@ -37,6 +37,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.auth.SimpleTokenProvider;
 import org.kvorum.backup.Backups;
+import org.kvorum.backup.file.FileTarget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.config.Host;
@@ -103,6 +104,7 @@ final class Machine {
     private boolean removed;
     private boolean forcing;
     private boolean healed;
+    private boolean clockStepped;
     private boolean damaged;
     private boolean complained;
 
@@ -156,8 +158,14 @@ final class Machine {
 
     /** Returns a machine that only restores. */
     static Machine spare(Run run, SimNetwork network) {
-        return new Machine(
-                run, network, SPARE, true, () -> List.of("--initial-cluster=m" + SPARE + "=" + World.peerUrl(SPARE)));
+        return alone(run, network, SPARE);
+    }
+
+    /** Returns the only machine of another cluster. */
+    static Machine alone(Run run, SimNetwork network, int number, String... flags) {
+        var all = new ArrayList<>(List.of(flags));
+        all.add("--initial-cluster=m" + number + "=" + World.peerUrl(number));
+        return new Machine(run, network, number, true, () -> all);
     }
 
     /** Opens the continuous backup, at a target without faults. */
@@ -249,6 +257,7 @@ final class Machine {
 
     /** Starts the member; returns the reason if it fails without an injected fault. */
     Optional<String> start() {
+        correctClock();
         incarnation++;
         broken = null;
         defragmentations.clear();
@@ -371,6 +380,7 @@ final class Machine {
 
     private void restart(MemberStart old) {
         trace.count("restarts for a repair");
+        correctClock();
         network.processEnded(name, false);
         incarnation++;
         started = null;
@@ -493,6 +503,22 @@ final class Machine {
         var now = running;
         if (now != null && scenario.get(Scenario.QUOTA_BYTES) != 0) {
             now.reconfigure(settings());
+        }
+    }
+
+    /** Steps the wall clock of a running member, at most until its next start. */
+    void stepClock(Duration step) {
+        if (running != null) {
+            trace.add(() -> name + " has a clock that steps by " + step);
+            clockStepped = true;
+            environment.setWallClockOffset(step);
+        }
+    }
+
+    void correctClock() {
+        if (clockStepped) {
+            clockStepped = false;
+            environment.setWallClockOffset(Duration.ZERO);
         }
     }
 
@@ -624,7 +650,10 @@ final class Machine {
                 StorageEngines.of(bbolt, memory),
                 () -> null,
                 new PartList(List.of(
-                        environment, Restores.checked(run, run.sabotage.on(new Backups())), run.target.seenBy(this))));
+                        environment,
+                        Restores.checked(run, run.sabotage.on(new Backups())),
+                        run.target.seenBy(this),
+                        new FileTarget())));
         return run.sabotage.on(parts, name);
     }
 

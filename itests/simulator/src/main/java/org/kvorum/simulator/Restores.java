@@ -48,6 +48,7 @@ final class Restores {
     private final Supplier<Machine> spares;
     private final Dice dice;
     private final boolean trueClocks;
+    private final boolean exactTimes;
     private final List<Timed> timed = new ArrayList<>();
     private final List<Reached> reached = new ArrayList<>();
     private long lastIndex;
@@ -58,6 +59,8 @@ final class Restores {
         this.run = run;
         this.dice = world.dice("restores");
         this.trueClocks = run.scenario.get(Scenario.CLOCK_DRIFT) == 0 && !run.scenario.has(Fault.CLOCK_JUMP);
+        // During a step, a write counts from when it is applied.
+        this.exactTimes = trueClocks && !run.scenario.get(Scenario.BACKUP_MISTAKES);
     }
 
     /** Returns backups that check that every command has the time of its proposal, whoever has made it. */
@@ -118,7 +121,7 @@ final class Restores {
         var span = dice.oneOf(timeline.spans());
         long from = span.from().time().toEpochMilli();
         long to = span.to().time().toEpochMilli();
-        if (trueClocks && from < to && dice.chance(0.5)) {
+        if (exactTimes && from < to && dice.chance(0.5)) {
             var time = Instant.ofEpochMilli(dice.between(from, to - 1));
             long revision = restore(machine, backup, new Moment.Time(time), timeline.id());
             long ago = Duration.between(time, machine.environment().clock().instant())

@@ -84,6 +84,9 @@ public final class Scenario {
     /** Where the members back up to. See {@link #ofBackup}. */
     static final Choice<Backup> BACKUP = oneOf("backup", Backup.NONE);
 
+    /** Whether an operator makes the {@link BackupMistakes}. */
+    static final Choice<Boolean> BACKUP_MISTAKES = chance("mistakes with the backup", 0);
+
     /** The quota; 0 for the default, which no run reaches. */
     static final Choice<Integer> QUOTA_BYTES = oneOf("quota bytes", 0, 0, 0, 0, 0, 0, 96 << 10, 400 << 10);
 
@@ -151,6 +154,7 @@ public final class Scenario {
             STRICT_RECONFIG,
             AUTO_REPAIR,
             BACKUP,
+            BACKUP_MISTAKES,
             QUOTA_BYTES,
             LITTLE_MEMORY,
             SMALL_HEAP,
@@ -219,7 +223,8 @@ public final class Scenario {
         var dice = new Dice(seed, "backup");
         return (dice.chance(0.2) ? ofRepair(seed) : of(seed))
                 .with(BACKUP, dice.oneOf(List.of(Backup.RELIABLE, Backup.FAULTY, Backup.FAULTY, Backup.LOCKED)))
-                .with(DATA, dice.chance(0.2) ? of(seed).get(DATA) : Data.SMALL);
+                .with(DATA, dice.chance(0.2) ? of(seed).get(DATA) : Data.SMALL)
+                .with(BACKUP_MISTAKES, dice.chance(0.4));
     }
 
     boolean hasBackup() {

@@ -8,11 +8,16 @@ import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +34,23 @@ import org.kvorum.api.env.EventLoop;
 final class SimTarget {
     static final String URL = "sim://backup";
 
+    /** Shorter than the time for which a drill must remember that its parent has grown. */
+    private static final long RECENT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** The kinds of other clusters that use the target by mistake. */
+    enum Guest {
+        /** It has nothing to do with the backup, and must write nothing. */
+        STRANGER,
+        /** It was restored from the backup. It may begin a timeline, unless it can see that its parent grows. */
+        DRILL
+    }
+
+    /** Another cluster, and the timeline that was the last one when it started. */
+    private record Visit(Machine machine, Guest kind, String parent) {}
+
     private final Run run;
     private final Dice dice;
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
@@ -40,6 +62,15 @@ final class SimTarget {
     private final Map<String, Long> outages = new HashMap<>();
 
     private @Nullable EventLoop loop;
+    private @Nullable InstantSource clock;
+    private final Set<String> guestTimelines = new HashSet<>();
+    private @Nullable Visit visit;
+
+    /** The last index of the parent that the guest has listed, and when that has last grown; -1 for never. */
+    private long parentEnd;
+
+    private long parentGrownNanos;
+
     private boolean faulty;
     private int generation;
 
@@ -62,6 +93,67 @@ final class SimTarget {
     void goAway(String machine, Duration duration) {
         run.trace.add(() -> "the target is away for " + duration + " " + machine);
         outages.put(machine, run.simulation.nanos() + duration.toNanos());
+    }
+
+    /** Checks from now on what the only member of another cluster writes. */
+    void watch(Machine machine, Guest kind, String parent) {
+        visit = new Visit(machine, kind, parent);
+        parentEnd = -1;
+        parentGrownNanos = -1;
+    }
+
+    void deleteGuestTimelines() {
+        objects.keySet().removeIf(name -> guestTimelines.contains(timelineOf(name)));
+    }
+
+    private static String timelineOf(String name) {
+        return name.replaceAll("^timelines/|[/_].*", "");
+    }
+
+    private void changeAsGuest(Visit guest, String name, byte @Nullable [] content) {
+        if (guest.kind == Guest.DRILL && content != null && name.startsWith("timelines/")) {
+            guestTimelines.add(timelineOf(name));
+            run.trace.count("timelines of drills");
+            if (0 <= parentGrownNanos && run.simulation.nanos() - parentGrownNanos < RECENT_NANOS) {
+                run.violation("backup", "a drill writes although its parent is being written: " + name);
+            }
+        }
+        if (!guestTimelines.contains(timelineOf(name))) {
+            run.violation("backup", "another cluster (" + guest.kind + ") has changed the backup: " + name);
+        }
+        objects.compute(name, (any, old) -> content);
+    }
+
+    private void listedByGuest(Visit guest, String folder) {
+        var last = objects.lowerKey(folder + "0");
+        if (folder.equals(guest.parent + "/log") && last != null && last.startsWith(folder)) {
+            long end = Long.parseLong(last.substring(folder.length() + 1, last.indexOf('_')));
+            parentGrownNanos = 0 <= parentEnd && parentEnd < end ? run.simulation.nanos() : parentGrownNanos;
+            parentEnd = end;
+        }
+    }
+
+    /** Checks that a short step of the clocks is in no name of a chunk or a snapshot. */
+    private void checkTime(String name, Machine writer) {
+        var scenario = run.scenario;
+        if (scenario.get(Scenario.BACKUP_MISTAKES) && !scenario.has(Fault.CLOCK_JUMP) && name.endsWith(".zst")) {
+            // The time of a write may be as old as the run.
+            var now = trueClock().instant();
+            var time = name.split("_", -1)[1];
+            if (TIME.format(now.plusSeconds(600)).compareTo(time) < 0
+                    || time.compareTo(TIME.format(
+                                    now.minusNanos(run.simulation.nanos()).minusSeconds(600)))
+                            < 0) {
+                run.violation("backup", writer.name() + " has put a step of its clock into " + name);
+            }
+        }
+    }
+
+    private InstantSource trueClock() {
+        if (clock == null) {
+            clock = run.simulation.newEnvironment("true clock").clock();
+        }
+        return clock;
     }
 
     boolean isWrittenNow(String timeline) {
@@ -122,8 +214,12 @@ final class SimTarget {
             this.machine = machine;
         }
 
+        private Optional<Visit> guest() {
+            return Optional.ofNullable(visit).filter(now -> now.machine.equals(machine));
+        }
+
         private boolean fails(double probability) {
-            return machine != null && faulty && dice.chance(probability);
+            return machine != null && guest().isEmpty() && faulty && dice.chance(probability);
         }
 
         private void reach(String loopName) throws IOException {
@@ -153,6 +249,13 @@ final class SimTarget {
             if (name.endsWith(".do-not-use") && machine != null && !machine.mayFail()) {
                 run.violation("backup", machine.name() + " has found a damaged image: " + out);
             }
+            if (guest().isPresent()) {
+                changeAsGuest(guest().get(), name, out.toByteArray());
+                return;
+            }
+            if (machine != null) {
+                checkTime(name, machine);
+            }
             int by = generation;
             if (fails(0.05)) {
                 run.trace.count("objects that arrive late");
@@ -179,6 +282,7 @@ final class SimTarget {
         @Override
         public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
             reach("kvorum-backup-log");
+            guest().ifPresent(guest -> listedByGuest(guest, folder));
             int start = folder.length() + 1;
             return objects.subMap(folder + "/" + after, false, folder + "0", false).entrySet().stream()
                     .limit(countMax)
@@ -201,7 +305,7 @@ final class SimTarget {
             if (run.scenario.get(Scenario.BACKUP) == Scenario.Backup.LOCKED) {
                 throw new AccessDeniedException(name);
             }
-            change(name, generation, null);
+            guest().ifPresentOrElse(guest -> changeAsGuest(guest, name, null), () -> change(name, generation, null));
         }
 
         @Override

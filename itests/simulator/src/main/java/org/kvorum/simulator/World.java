@@ -66,6 +66,7 @@ final class World {
     private final Reshaping reshaping;
     private final Faults faults;
     private final Restores restores;
+    private final BackupMistakes backupMistakes;
 
     private HistoryRecorder recorder = new HistoryRecorder();
     private long startRevision = 1;
@@ -87,6 +88,7 @@ final class World {
         this.reshaping = new Reshaping(this);
         this.faults = new Faults(this, network, reshaping);
         this.restores = new Restores(this, run, () -> Machine.spare(run, network));
+        this.backupMistakes = new BackupMistakes(this, run, restores);
     }
 
     /** Runs the clusters of a run until the end, or until the first violation. */
@@ -167,7 +169,9 @@ final class World {
     private void suffer(Duration duration) {
         run.target.setFaulty(scenario.get(Scenario.BACKUP) != Scenario.Backup.RELIABLE);
         loop.execute(faults::start);
+        backupMistakes.start();
         go(duration);
+        backupMistakes.end();
     }
 
     /** Ends all faults, and waits until the members agree. */

@@ -821,6 +821,30 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** A cluster writes to a target that belongs to another one. One member, so that it need not see its peers. */
+    BACKUP_INTO_A_FOREIGN_TARGET(Mixture.backups().and(Scenario.MEMBERS, 1).and(Scenario.BACKUP_MISTAKES, true)) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return BackupMutations.blindToOtherClusters(backups);
+        }
+    },
+
+    /** A restore drill writes although production is still writing. */
+    DRILL_BESIDE_A_RUNNING_CLUSTER(Mixture.backups().and(Scenario.MEMBERS, 1).and(Scenario.BACKUP_MISTAKES, true)) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return BackupMutations.blindToOtherWriters(backups);
+        }
+    },
+
+    /** A short step of the clock gets into the times of the backup. */
+    BACKUP_BELIEVES_A_CLOCK_STEP(Mixture.backups().and(Scenario.BACKUP_MISTAKES, true)) {
+        @Override
+        public BackupFactory on(BackupFactory backups) {
+            return BackupMutations.believesEveryClockStep(backups);
+        }
+    },
+
     /** The retention deletes the log of moments that it should keep. */
     RETENTION_TOO_EAGER(Mixture.backups()) {
         @Override

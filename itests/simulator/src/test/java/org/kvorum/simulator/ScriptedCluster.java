@@ -77,6 +77,11 @@ final class ScriptedCluster {
         return machine.forced(network);
     }
 
+    /** Returns the only machine of another cluster, with the flags of this one. */
+    Machine alone(int number) {
+        return Machine.alone(run, network, number, arguments.toArray(String[]::new));
+    }
+
     List<Machine> machines() {
         return machines;
     }

@@ -63,6 +63,7 @@ import org.kvorum.server.start.Parts;
 import org.kvorum.server.start.Repairing;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.DatabaseImages;
+import org.kvorum.server.state.Defragmentation;
 import org.kvorum.server.times.RevisionClock;
 import org.kvorum.server.times.TimesFile;
 import org.slf4j.Logger;
@@ -383,10 +384,22 @@ final class MemberAssembly {
                 started.applied(runtime.options().skippedEntries().asApplied(entry), revision);
             }
         }
-        started.start(new BackedUp(member, this::isTrusted, storage.databaseImages));
+        started.start(new BackedUp(member, this::isTrusted, storage.databaseImages, storage.defragmentation));
     }
 
-    private record BackedUp(Member member, BooleanSupplier compared, DatabaseImages images) implements BackupSource {
+    private record BackedUp(
+            Member member, BooleanSupplier compared, DatabaseImages images, Defragmentation defragmentation)
+            implements BackupSource {
+        @Override
+        public boolean isDefragmenting() {
+            return defragmentation.isRunning();
+        }
+
+        @Override
+        public boolean isRemoved(long memberId) {
+            return images.membership().isRemoved(memberId);
+        }
+
         @Override
         public boolean isTrusted() {
             return member.fault().isEmpty() && compared.getAsBoolean();

@@ -3,6 +3,7 @@ package org.kvorum.server;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.Setting;
 import org.kvorum.bytes.Bytes;
@@ -45,7 +46,7 @@ final class StorageAssembly {
         var options = runtime.options();
         var backend = state.backend();
         var loops = new StateLoops(runtime.loops().apply(), runtime.loops().background());
-        defragmentation = new Defragmentation(backend, options.snapDirectory(), runtime.ticker());
+        defragmentation = new Defragmentation(backend, options.snapDirectory(), runtime.ticker(), new AtomicInteger());
         databaseImages = new DatabaseImages(loops, backend, state.membership(), parts.databases());
         snapshotSender = new SnapshotSender(
                 databaseImages,

@@ -4,6 +4,7 @@ package org.kvorum.server.state;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.storage.Backend;
@@ -11,15 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Defragments a backend and logs how much space that has freed. Thread-safe. */
-public record Defragmentation(Backend backend, Path folder, Ticker ticker) {
+public record Defragmentation(Backend backend, Path folder, Ticker ticker, AtomicInteger running) {
     private static final Logger LOG = LoggerFactory.getLogger(Defragmentation.class);
+
+    public boolean isRunning() {
+        return running.get() > 0;
+    }
 
     public CompletableFuture<Void> run() {
         long begun = ticker.nanos();
         long size = backend.sizeBytes();
         long inUse = backend.sizeInUseBytes();
         LOG.info("starting defragment");
-        return backend.defragment()
+        var defragmented = backend.defragment();
+        running.incrementAndGet();
+        return defragmented
                 .thenRun(() -> {
                     LOG.atInfo()
                             .addKeyValue("path", folder)
@@ -32,6 +39,7 @@ public record Defragmentation(Backend backend, Path folder, Ticker ticker) {
                     LOG.info("finished defragment");
                 })
                 .whenComplete((done, failure) -> {
+                    running.decrementAndGet();
                     if (failure != null) {
                         var cause = Futures.unwrap(failure);
                         LOG.atWarn()

@@ -2,6 +2,7 @@
 package org.kvorum.backup.format;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
@@ -9,31 +10,45 @@ import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberSettings;
 
 /**
- * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It only names the
- * parent. Whether a member may continue a timeline is decided by its log.
+ * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It proves that the
+ * member descends from that timeline. Whether it may continue the timeline is decided by its log.
  *
- * @param origin {@code RESTORED} after a restore, {@code CONTINUED} once the member has a timeline
+ * @param origin {@code RESTORED} after a restore, {@code FORKED} after {@code --force-new-cluster}, {@code CONTINUED}
+ *     once the member has a timeline
  * @param parent the id of that timeline
+ * @param target the URL at which the member has seen that timeline; empty if it has not
+ * @param object the name of that timeline in the target, with its own origin and parent; empty if it is not known
  */
-public record Ancestry(Timeline.Origin origin, String parent) {
+public record Ancestry(Timeline.Origin origin, String parent, String target, String object) {
     /** The ancestry of a member that has had no backup. */
     public static final Ancestry NONE = new Ancestry(Timeline.Origin.NEW, "");
 
     private static final String FILE = "timeline";
 
+    public Ancestry(Timeline.Origin origin, String parent) {
+        this(origin, parent, "", "");
+    }
+
     /** Reads the file; {@link #NONE} if it is missing or has another form. */
     public static Ancestry read(Disk disk, MemberSettings member) throws IOException {
         var file = member.ownDirectory().resolve(FILE);
-        var text = disk.exists(file) ? SmallFiles.read(disk, file).strip() : "";
-        return Stream.of(Timeline.Origin.RESTORED, Timeline.Origin.CONTINUED)
-                .filter(origin -> text.startsWith(origin + " "))
-                .map(origin -> new Ancestry(origin, text.substring(origin.name().length() + 1)))
+        var lines = ((disk.exists(file) ? SmallFiles.read(disk, file) : "") + "\n\n\n")
+                .lines()
+                .toList();
+        return Stream.of(Timeline.Origin.RESTORED, Timeline.Origin.FORKED, Timeline.Origin.CONTINUED)
+                .filter(origin -> lines.get(0).startsWith(origin + " "))
+                .map(origin -> new Ancestry(
+                        origin, lines.get(0).substring(origin.name().length() + 1), lines.get(1), lines.get(2)))
                 .findFirst()
                 .orElse(NONE);
     }
 
+    /** Writes the file durably. */
     public void write(Disk disk, MemberSettings member) throws IOException {
-        disk.createDirectories(member.ownDirectory());
-        SmallFiles.replace(disk, member.ownDirectory().resolve(FILE), origin + " " + parent + "\n");
+        var directory = member.ownDirectory();
+        disk.createDirectories(directory);
+        SmallFiles.replace(disk, directory.resolve(FILE), origin + " " + parent + "\n" + target + "\n" + object + "\n");
+        disk.syncDirectory(directory);
+        disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }
 }

@@ -2,6 +2,7 @@
 package org.kvorum.backup.format;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.kvorum.text.FileFailure;
 
 /** Describes failures for operators. */
@@ -10,6 +11,9 @@ public final class Failures {
 
     /** Returns the reason of a failure. A target may be a plugin, and throw anything. */
     public static String text(Throwable failure) {
+        if (failure instanceof UncheckedIOException wrapped && wrapped.getCause() != null) {
+            return FileFailure.text(wrapped.getCause());
+        }
         return failure instanceof IOException known ? FileFailure.text(known) : failure.toString();
     }
 }

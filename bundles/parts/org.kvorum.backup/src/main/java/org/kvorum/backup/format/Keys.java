@@ -8,6 +8,8 @@ import com.exceptionfactory.jagged.framework.stream.StandardDecryptingChannelFac
 import com.exceptionfactory.jagged.framework.stream.StandardEncryptingChannelFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaReaderFactory;
 import com.exceptionfactory.jagged.x25519.X25519RecipientStanzaWriterFactory;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -50,6 +52,23 @@ public record Keys(List<String> recipients, String identityFile, Disk disk) {
         writers();
         if (!identityFile.isEmpty()) {
             readers();
+        }
+    }
+
+    /** Checks that the identity file, if there is one, can decrypt what is written for the recipients. */
+    public void checkIdentity() throws IOException {
+        if (encrypts() && !identityFile.isEmpty()) {
+            readers();
+            var sample = new ByteArrayOutputStream();
+            try (var out = encrypt(sample)) {
+                out.write(0);
+            }
+            try {
+                decrypt(new ByteArrayInputStream(sample.toByteArray()), "").close();
+            } catch (BackupException e) {
+                throw new BackupException(
+                        "no key in " + identityFile + " belongs to one of the --backup-recipients", e);
+            }
         }
     }
 

@@ -54,10 +54,15 @@ public record StoredImage(TimelineName timeline, ImageName name, long sizeBytes,
 
     /** Returns the time of the last proof. */
     public Optional<Instant> verified() {
+        return verifications().stream().max(Comparator.naturalOrder());
+    }
+
+    /** Returns the times of all verifications. */
+    public List<Instant> verifications() {
         return marks.stream()
                 .filter(mark -> mark.startsWith(VERIFIED))
                 .flatMap(mark -> Names.parse(mark, "", 2, field -> Names.time(field.get(1))).stream())
-                .max(Comparator.naturalOrder());
+                .toList();
     }
 
     /** Returns the image as the port describes it. */

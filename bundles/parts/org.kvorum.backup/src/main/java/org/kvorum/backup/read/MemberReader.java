@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * there is never more than one copy of the database. While somebody reads that copy in pages, a request that would
  * replace it waits, because otherwise each page would need a restore. Thread-safe.
  */
-public final class MemberReader implements AutoCloseable {
+public final class MemberReader {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReader.class);
     private static final Duration KEPT = Duration.ofMinutes(3);
     private static final Duration NEXT_PAGE_WITHIN = Duration.ofSeconds(5);
@@ -196,12 +196,12 @@ public final class MemberReader implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
+    /** Stops the work; waits at most this long for a target that hangs. */
+    public void close(Duration timeout) {
         closed = true;
         repository.close();
         waiting.forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
         loop.execute(this::forget);
-        loop.close();
+        loop.close(timeout);
     }
 }

@@ -2,7 +2,6 @@
 package org.kvorum.backup.write;
 
 import java.nio.ByteBuffer;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,7 @@ final class Backlog {
     /** The entries from this index to the next arrival have come at about that time. */
     private record Arrival(long index, long nanos) {}
 
-    private final InstantSource clock;
+    private final SteadyClock clock;
     private final Ticker ticker;
     private final LongSupplier bytesMax;
     private final List<Block> blocks = new ArrayList<>();
@@ -42,7 +41,7 @@ final class Backlog {
     /** The last entry that is not empty. */
     private @Nullable LogRecord tip;
 
-    Backlog(InstantSource clock, Ticker ticker, LongSupplier bytesMax) {
+    Backlog(SteadyClock clock, Ticker ticker, LongSupplier bytesMax) {
         this.clock = clock;
         this.ticker = ticker;
         this.bytesMax = bytesMax;
@@ -80,7 +79,8 @@ final class Backlog {
         if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
             long proposed = Envelope.proposedMillis(entry.data());
             // A clock that is ahead, here or elsewhere, must not spoil later times.
-            lastMillis = proposed <= 0 ? now : Math.min(now, Math.max(lastMillis, proposed));
+            // During a step of the wall clock, the entries that this member proposes have a wrong time too.
+            lastMillis = proposed <= 0 || clock.isHolding() ? now : Math.min(now, Math.max(lastMillis, proposed));
         }
         return lastMillis == 0 ? now : lastMillis;
     }

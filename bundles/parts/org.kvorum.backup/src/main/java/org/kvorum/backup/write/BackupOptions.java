@@ -70,6 +70,11 @@ public record BackupOptions(
                 logInterval.toNanos() + Duration.ofSeconds(30).toNanos());
     }
 
+    /** Returns how long a member watches a timeline to see whether it is still being written, in nanoseconds. */
+    long observationNanos() {
+        return Math.min(lookNanos(), Duration.ofSeconds(5).toNanos());
+    }
+
     /** Returns the time between two checks of the chain since the last image, in nanoseconds. */
     long checkNanos() {
         return Math.min(12 * lookNanos(), Duration.ofMinutes(1).toNanos());

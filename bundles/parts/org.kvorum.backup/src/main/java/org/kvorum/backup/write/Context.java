@@ -18,6 +18,7 @@ record Context(
         MemberSettings settings,
         BackupOptions options,
         Environment environment,
+        SteadyClock clock,
         Keys keys,
         Backlog backlog,
         Problems problems,
@@ -28,7 +29,7 @@ record Context(
     }
 
     Instant now() {
-        return Instant.ofEpochMilli(environment.clock().millis());
+        return clock.instant();
     }
 
     long nanos() {

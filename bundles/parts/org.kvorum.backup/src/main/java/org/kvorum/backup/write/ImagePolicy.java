@@ -6,8 +6,11 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.ImageName;
+import org.kvorum.backup.format.StoredImage;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 
@@ -16,21 +19,53 @@ final class ImagePolicy {
     /** An idle cluster renews its image, because a lock or a rule of the store may let the old one expire. */
     private static final Duration RENEWAL = Duration.ofDays(7);
 
+    /** How far the clocks of members may differ. */
+    private static final Duration SKEW = Duration.ofMinutes(1);
+
     private ImagePolicy() {}
 
     /**
-     * Returns the reason for a new image; empty if none is due.
+     * Returns why the last entry cannot be restored; empty if the names show no reason.
      *
      * @param recent the images of the timeline, and the chunks since the newest usable one
+     * @param headIndex the last entry that the timeline is known to have had
+     * @param recipients the fingerprint of the member's recipients
      */
-    static Optional<String> reason(Contents recent, Instant now, BackupOptions options) {
+    static Optional<String> defect(Contents recent, long headIndex, String recipients) {
         var image = recent.newest(any -> true).orElse(null);
         if (image == null) {
-            return Optional.of("the timeline has no usable image");
+            return Optional.of("the timeline has no usable snapshot");
         }
         if (hasGap(recent)) {
-            return Optional.of("the log since the last image has a gap");
+            return Optional.of("the log since the last snapshot has a gap");
         }
+        if (lacksEnd(recent, headIndex)) {
+            return Optional.of("the newest chunks of the log are missing");
+        }
+        boolean readable =
+                newest(recent, image).anyMatch(name -> name.recipients().equals(recipients))
+                        && recent.chain(image.at().index()).stream()
+                                .allMatch(chunk -> chunk.recipients().equals(recipients));
+        return readable
+                ? Optional.empty()
+                : Optional.of("the last snapshot, or the log since then, was written for other --backup-recipients");
+    }
+
+    /** Returns whether chunks at the end of the timeline have disappeared. */
+    static boolean lacksEnd(Contents recent, long headIndex) {
+        return recent.end().filter(end -> end.index() < headIndex).isPresent();
+    }
+
+    /** An idle cluster has several images of its last position, and their order depends on clocks. */
+    private static Stream<ImageName> newest(Contents recent, StoredImage last) {
+        return recent.usable().stream()
+                .map(StoredImage::name)
+                .filter(name -> name.at().index() == last.at().index());
+    }
+
+    /** Returns the reason to renew the image of a timeline without a {@link #defect}; empty if none is due. */
+    static Optional<String> reason(Contents recent, Instant now, BackupOptions options) {
+        var image = recent.newest(any -> true).orElseThrow();
         var chain = recent.chain(image.at().index());
         long logBytes = chain.stream().mapToLong(ChunkName::plainBytes).sum();
         if (Math.max(options.imageLogBytes(), image.name().plainBytes()) <= logBytes) {
@@ -38,7 +73,7 @@ final class ImagePolicy {
         }
         var wait =
                 chain.isEmpty() ? Collections.max(List.of(RENEWAL, options.imageInterval())) : options.imageInterval();
-        return hasPassed(wait, image.name().made(), now)
+        return newest(recent, image).allMatch(name -> hasPassed(wait, name.made(), now))
                 ? Optional.of("the last image is older than " + GoDuration.format(wait))
                 : Optional.empty();
     }
@@ -51,8 +86,12 @@ final class ImagePolicy {
                 .isPresent();
     }
 
-    /** Returns whether two times are that far apart, in any order: a clock that was wrong must not stop the work. */
+    /** Returns whether a time is that long ago, or in the future: a clock that was wrong must not stop the work. */
     static boolean hasPassed(Duration wait, Instant since, Instant now) {
-        return wait.toMillis() <= Math.abs(now.toEpochMilli() - since.toEpochMilli());
+        return !now.isBefore(since.plus(wait)) || isFuture(since, now);
+    }
+
+    static boolean isFuture(Instant time, Instant now) {
+        return time.isAfter(now.plus(SKEW));
     }
 }

@@ -6,14 +6,11 @@ import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Failures;
 import org.kvorum.backup.format.ImageName;
@@ -37,6 +34,9 @@ final class Imager {
     private final Catalog catalog;
     private final EventLoop loop;
 
+    /** Never calls the target, so it can release a read view while the other loops hang. */
+    private final EventLoop guard;
+
     /** The capture that waits for the loop, or is being written. */
     private final AtomicReference<@Nullable Capture> open = new AtomicReference<>();
 
@@ -47,10 +47,11 @@ final class Imager {
     private boolean mayDelete = true;
     private Cancellable retry = () -> {};
 
-    Imager(Context context, Catalog catalog, EventLoop loop) {
+    Imager(Context context, Catalog catalog, EventLoop loop, EventLoop guard) {
         this.context = context;
         this.catalog = catalog;
         this.loop = loop;
+        this.guard = guard;
     }
 
     /**
@@ -58,8 +59,8 @@ final class Imager {
      * the writes meanwhile could otherwise not be restored one by one.
      */
     void captureEarly() {
-        early.set(new Capture(context));
-        loop.schedule(EARLY_KEPT, this::dropEarly);
+        early.set(new Capture(context, guard));
+        guard.schedule(EARLY_KEPT, this::dropEarly);
         if (closed) {
             dropEarly();
         }
@@ -79,15 +80,18 @@ final class Imager {
 
     /** Writes an image, and then applies the retention. One call at a time. */
     CompletableFuture<Void> take(TimelineName timeline, String reason) {
-        var capture = Objects.requireNonNullElseGet(early.getAndSet(null), () -> new Capture(context));
+        var capture = Objects.requireNonNullElseGet(early.getAndSet(null), () -> new Capture(context, guard));
         open.set(capture);
-        return capture.image()
-                .thenCompose(image -> onLoop(() -> {
+        return capture.ready()
+                .whenComplete((ready, failure) -> {
+                    if (failure != null) {
+                        release(open);
+                    }
+                })
+                .thenCompose(ready -> onLoop(() -> {
                     try {
                         catalog.requireOpen();
-                        var state = capture.state()
-                                .orElseThrow(() -> new IOException("the member has just received a snapshot"));
-                        write(timeline, image, state, reason);
+                        write(timeline, capture, reason);
                     } finally {
                         release(open);
                     }
@@ -95,13 +99,13 @@ final class Imager {
                 }));
     }
 
-    private void write(TimelineName timeline, SnapshotImage image, Capture.State state, String reason)
-            throws IOException {
+    private void write(TimelineName timeline, Capture image, String reason) throws IOException {
         long start = context.nanos();
+        var state = image.requireState();
         var name = new ImageName(
                 state.at(),
                 context.now(),
-                hash(state),
+                image.hash(),
                 image.sizeBytes(),
                 context.member().memberId(),
                 context.keys().encrypts(),
@@ -116,22 +120,6 @@ final class Imager {
                 .addKeyValue("took", GoDuration.format(Duration.ofNanos(context.nanos() - start)))
                 .addKeyValue("reason", reason)
                 .log("saved an image in the backup");
-    }
-
-    /** Returns the HashKV that the image must have; empty if a compaction has changed it meanwhile. */
-    private OptionalInt hash(Capture.State state) {
-        var store = context.member().keys().store();
-        long revision = state.at().revision();
-        if (!state.hasKeys() && state.compactRevision() > 0) {
-            // Without keys, etcd's hash depends on how far the compaction has come.
-            return OptionalInt.empty();
-        }
-        // For the revision of a compaction, the store answers with the hash from before it.
-        return store.hashKv(revision == state.compactRevision() ? 0 : revision) instanceof KvHash.Value value
-                        && value.hashRevision() == revision
-                        && value.compactRevision() == state.compactRevision()
-                ? OptionalInt.of(value.hash())
-                : OptionalInt.empty();
     }
 
     CompletableFuture<Void> mark(String object, String sentence) {
@@ -194,9 +182,9 @@ final class Imager {
         catalog.close();
     }
 
-    /** Waits for the loop, after {@link #abort}. */
-    void close() {
-        loop.close();
+    /** Waits for the loop, but not for a target that hangs; after {@link #abort}. */
+    void close(Duration timeout) {
+        loop.close(timeout);
         release(open);
         dropEarly();
     }

@@ -38,12 +38,17 @@ public final class MemberBackup implements Backup {
     private static final long BACKLOG_BYTES_MIN = 1 << 20;
     private static final long BACKLOG_BYTES_MAX = 512 << 20;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A call to a hard mount of NFS cannot be cancelled. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
     private static final long LATE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final MemberSettings settings;
     private final BackupOptions options;
     private final Environment environment;
     private final Metrics metrics;
+    private final SteadyClock clock;
     private final Keys keys;
     private final Backlog backlog;
     private final Problems problems;
@@ -56,8 +61,7 @@ public final class MemberBackup implements Backup {
     private final List<String> gauges = new ArrayList<>();
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
 
-    private record Running(
-            Shipper shipper, Imager imager, MemberReader reader, EventLoop logLoop, EventLoop imageLoop) {}
+    private record Running(Shipper shipper, Imager imager, MemberReader reader, EventLoop logLoop, EventLoop guard) {}
 
     /**
      * Checks the flags, but makes no call to the target.
@@ -80,7 +84,8 @@ public final class MemberBackup implements Backup {
         images = new Catalog(url, parts);
         repository = new Repository(new Repository.Means(new Catalog(url, parts), keys, environment, tools, true));
         var memory = environment.memory();
-        backlog = new Backlog(environment.clock(), environment.ticker(), () -> backlogBytesMax(memory));
+        clock = new SteadyClock(environment.clock(), environment.ticker());
+        backlog = new Backlog(clock, environment.ticker(), () -> backlogBytesMax(memory));
         problems = new Problems(url, environment.ticker(), metrics);
     }
 
@@ -93,14 +98,14 @@ public final class MemberBackup implements Backup {
     @Override
     public void start(BackupSource source) {
         var written = metrics.counter("kvorum_backup_written_bytes_total", "The bytes written to the backup.", "kind");
-        var context = new Context(settings, options, environment, keys, backlog, problems, written, source);
+        var context = new Context(settings, options, environment, clock, keys, backlog, problems, written, source);
         var logLoop = newLoop("kvorum-backup-log");
-        var imageLoop = newLoop("kvorum-backup-image");
-        var imager = new Imager(context, images, imageLoop);
+        var guard = newLoop("kvorum-backup-guard");
+        var imager = new Imager(context, images, newLoop("kvorum-backup-image"), guard);
         var reader =
                 new MemberReader(repository, settings.ownDirectory().resolve("scratch"), newLoop("kvorum-backup-read"));
         var shipper = new Shipper(context, logs, logLoop, imager, reader);
-        running.set(new Running(shipper, imager, reader, logLoop, imageLoop));
+        running.set(new Running(shipper, imager, reader, logLoop, guard));
         measure();
         shipper.start();
     }
@@ -111,7 +116,7 @@ public final class MemberBackup implements Backup {
     }
 
     private void measure() {
-        long started = environment.clock().millis();
+        long started = clock.millis();
         gauge("lag_seconds", "The age of the oldest write that the backup lacks.", () -> lagNanos() / 1e9);
         gauge("writing", "1 if this member writes the backup, 0 if not.", () -> status().writing() ? 1 : 0);
         gauge("problems", "The number of things that are wrong with the backup.", () -> status().problems()
@@ -126,7 +131,7 @@ public final class MemberBackup implements Backup {
             gauge(
                     "proof_age_seconds",
                     "The time since the last trial restore of the backup; without one, since the start.",
-                    () -> (environment.clock().millis()
+                    () -> (clock.millis()
                                     - status().lastProof()
                                             .map(Instant::toEpochMilli)
                                             .orElse(started))
@@ -159,12 +164,12 @@ public final class MemberBackup implements Backup {
         var recent = shipper().flatMap(Shipper::recent);
         var found = new ArrayList<>(problems.all());
         long lag = lagNanos();
-        if (found.isEmpty() && options.logInterval().toNanos() + LATE_NANOS < lag) {
+        if (found.isEmpty()
+                && (options.logInterval().toNanos() + LATE_NANOS < lag
+                        || shipper().filter(Shipper::isStale).isPresent())) {
             found.add("the target does not answer, or is too slow for the writes");
         }
-        if (recent.filter(ImagePolicy::hasGap).isPresent()) {
-            found.add("the log since the last image has a gap; the latest moment is lost until the next image");
-        }
+        shipper().map(Shipper::findings).ifPresent(found::addAll);
         return new BackupStatus(
                 logs.url(),
                 recent.map(contents -> contents.name().id()).orElse(""),
@@ -172,7 +177,7 @@ public final class MemberBackup implements Backup {
                 Duration.ofNanos(lag),
                 recent.flatMap(contents -> contents.newest(any -> true))
                         .map(image -> image.name().made()),
-                recent.flatMap(Upkeep::lastProof),
+                recent.flatMap(contents -> Upkeep.lastProof(contents, clock.instant())),
                 found);
     }
 
@@ -201,11 +206,12 @@ public final class MemberBackup implements Backup {
         if (ending != null) {
             gauges.forEach(metrics::remove);
             ending.imager.abort();
-            ending.imageLoop.schedule(FLUSH_TIMEOUT, logs::close);
+            ending.guard.schedule(FLUSH_TIMEOUT, logs::close);
             ending.logLoop.execute(ending.shipper::flush);
-            ending.logLoop.close();
-            ending.imager.close();
-            ending.reader.close();
+            ending.logLoop.close(STOP_TIMEOUT);
+            ending.imager.close(STOP_TIMEOUT);
+            ending.reader.close(STOP_TIMEOUT);
+            ending.guard.close();
         }
         logs.close();
         images.close();

@@ -2,17 +2,17 @@
 package org.kvorum.backup.write;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.member.Setting;
 import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Anchor;
@@ -22,27 +22,24 @@ import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.LogRecord;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.write.Matching.Match;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the timeline of this member's history in the target, follows its end, and begins a new one. Log loop. */
 final class OwnTimeline {
     private static final Logger LOG = LoggerFactory.getLogger(OwnTimeline.class);
+    private static final long FIRST_ENTRIES_BYTES = 64 << 10;
 
-    /** Older timelines than these have ended long ago. */
-    private static final int CANDIDATES_MAX = 4;
+    /** An odd number, so that different entries give different products. */
+    private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
     private final Context context;
     private final Catalog catalog;
-    private final Matching matching;
+    private final Survey survey;
 
-    /** The timelines of other histories, by id. */
-    private final Set<String> foreign = new HashSet<>();
-
-    /** The last index of each other timeline at the last look, by id. */
-    private final Map<String, Long> ends = new HashMap<>();
-
-    private final Set<Long> writers = new HashSet<>();
     private List<TimelineName> all = List.of();
     private @Nullable Ancestry ancestry;
 
@@ -56,12 +53,29 @@ final class OwnTimeline {
     private long lookedIndex;
 
     private Match headMatch = Match.GONE;
-    private boolean behind;
+
+    /** See {@link Lineage#displaced}. */
+    private boolean displaced;
+
+    /**
+     * The result of a look.
+     *
+     * @param writers the other members whose chunks are new
+     * @param behind whether this member must apply more entries before it can tell which timeline is its own
+     * @param overlap see {@link Lineage#overlap}
+     * @param seemsReplaced see {@link Lineage#seemsReplaced}
+     */
+    record Look(
+            Set<Long> writers,
+            boolean behind,
+            Lineage.Verdict verdict,
+            Optional<String> overlap,
+            boolean seemsReplaced) {}
 
     OwnTimeline(Context context, Catalog catalog) {
         this.context = context;
         this.catalog = catalog;
-        this.matching = new Matching(context.member(), context.backlog());
+        this.survey = new Survey(context, catalog);
     }
 
     /** Returns what is known of the timeline; any thread. */
@@ -73,92 +87,107 @@ final class OwnTimeline {
         return head;
     }
 
-    /** Returns whether this member must apply more entries before it can tell which timeline is its own. */
-    boolean isBehind() {
-        return behind;
-    }
-
     /** Returns whether the entries of this member continue the timeline. */
     boolean canContinue() {
         return recent != null && headMatch == Match.SAME && context.backlog().firstIndex() <= head.index() + 1;
+    }
+
+    /** Returns the durable state; the first call reads it. */
+    Ancestry ancestry() throws IOException {
+        if (ancestry == null) {
+            var read = Ancestry.read(context.environment().disk(), context.settings());
+            if (context.settings().get(Setting.FORCE_NEW_CLUSTER) && read.origin() != Origin.RESTORED) {
+                // The log may still match, but the lost members could come back and continue it in another way.
+                // That stays true after a restart without the flag.
+                read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object());
+                read.write(context.environment().disk(), context.settings());
+            }
+            ancestry = read;
+        }
+        return ancestry;
     }
 
     /**
      * Looks at the target.
      *
      * @param thorough whether to list all chunks since the last image again, to find a gap
-     * @return the other members whose chunks are new
+     * @param wary whether to poll the timelines of other histories too
      */
-    Set<Long> look(boolean thorough) throws IOException {
-        writers.clear();
-        behind = false;
+    Look look(boolean thorough, boolean wary) throws IOException {
+        var from = ancestry();
         all = catalog.timelines();
-        if (ancestry == null) {
-            ancestry = readAncestry();
+        if (from.origin() == Origin.RESTORED) {
+            all.stream().filter(each -> each.id().equals(from.parent())).forEach(survey::markForeign);
         }
         var known = recent;
         if (known != null && !all.contains(known.name())) {
             context.problems().gap("the timeline " + known.name().id() + " has disappeared from the target");
             leave();
         }
-        boolean adopted = adoptNewer();
+        var writers = new HashSet<Long>();
+        boolean adopted = pollOthers(thorough || wary, writers);
         known = recent;
         if (known != null) {
-            follow(known, thorough || adopted);
+            follow(known, thorough || adopted, writers);
+            if (recent == null) {
+                pollOthers(true, writers);
+            }
         }
         writers.remove(context.member().memberId());
-        return Set.copyOf(writers);
+        var others = survey.others();
+        var lineage = new Lineage(
+                all, others, ancestry(), catalog.url(), context.member().clusterId(), displaced);
+        var own = recent().map(Contents::name);
+        long end = head.term() == 0 ? -1 : head.index();
+        return new Look(
+                Set.copyOf(writers),
+                (own.isPresent() && headMatch == Match.AHEAD)
+                        || others.stream().anyMatch(other -> other.match() == Match.AHEAD),
+                own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge),
+                own.flatMap(lineage::overlap),
+                own.filter(name -> lineage.seemsReplaced(name, end)).isPresent());
     }
 
-    private Ancestry readAncestry() throws IOException {
-        var read = Ancestry.read(context.environment().disk(), context.settings());
-        if (context.settings().get(Setting.FORCE_NEW_CLUSTER)) {
-            // The log may still match, but the lost members could come back and continue it in another way.
-            all.forEach(timeline -> foreign.add(timeline.id()));
-        } else if (read.origin() == Timeline.Origin.RESTORED) {
-            foreign.add(read.parent());
-        }
-        return read;
-    }
-
-    /** Changes to the newest timeline of this history. So two members that have begun one each come together again. */
-    private boolean adoptNewer() throws IOException {
-        var current = recent().map(contents -> contents.name().id()).orElse("");
-        var candidates = all.stream()
-                .filter(timeline -> timeline.clusterId() == context.member().clusterId())
-                .filter(timeline -> !foreign.contains(timeline.id()) && current.compareTo(timeline.id()) < 0)
-                .sorted(Comparator.comparing(TimelineName::id).reversed())
-                .limit(CANDIDATES_MAX)
+    /**
+     * Changes to the newest timeline of this history, so that two members that have begun one each come together again.
+     * Returns whether it has changed.
+     */
+    private boolean pollOthers(boolean everyOne, Set<Long> writers) throws IOException {
+        var own = recent().map(Contents::name);
+        var candidates = own.isPresent() ? outside(own.get()) : catalog.timelinesAndFolders();
+        survey.retain(candidates);
+        var ahead = survey.others().stream()
+                .filter(other -> other.match() == Match.AHEAD)
+                .map(Lineage.Other::name)
                 .toList();
-        for (var candidate : candidates) {
-            var last = catalog.head(candidate).orElse(null);
-            if (last == null) {
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            var candidate = candidates.get(i);
+            boolean newer = own.map(TimelineName::id).orElse("").compareTo(candidate.id()) < 0;
+            if (!everyOne && own.isPresent() && !ahead.contains(candidate) && (!newer || survey.isForeign(candidate))) {
                 continue;
             }
-            var match = match(candidate, last.last());
-            var before = ends.put(candidate.id(), last.last().index());
-            if (match != Match.DIFFERENT
-                    && (before == null || before < last.last().index())) {
-                writers.add(last.writer());
-            }
-            if (match == Match.SAME && last.last().requestId() != 0) {
-                enter(candidate, last.last(), "continuing the backup");
+            var last = survey.poll(candidate, writers)
+                    .filter(seen -> seen.match() == Match.SAME)
+                    .flatMap(Survey.Seen::head)
+                    .filter(entry -> entry.requestId() != 0);
+            if (last.isPresent()
+                    && newer
+                    && all.contains(candidate)
+                    && ancestry().origin() != Origin.FORKED) {
+                enter(candidate, last.get(), "continuing the backup");
                 return true;
             }
         }
         return false;
     }
 
-    private Match match(TimelineName timeline, Anchor last) {
-        var match = matching.of(timeline, last);
-        behind |= match == Match.AHEAD;
-        if (match == Match.DIFFERENT) {
-            foreign.add(timeline.id());
-        }
-        return match;
+    /** Returns the timelines except one and those that it continues. */
+    private List<TimelineName> outside(TimelineName own) {
+        var history = own.lineage(all, each -> each.origin() == Origin.CONTINUED);
+        return all.stream().filter(each -> !history.contains(each)).toList();
     }
 
-    private void follow(Contents known, boolean thorough) throws IOException {
+    private void follow(Contents known, boolean thorough, Set<Long> writers) throws IOException {
         var timeline = known.name();
         var images = catalog.images(timeline);
         long imageIndex = new Contents(timeline, images, List.of(), List.of())
@@ -176,20 +205,21 @@ final class OwnTimeline {
                     head = chunk.last();
                     headMatch = Match.GONE;
                 } else {
-                    match(timeline, chunk.last());
+                    survey.match(timeline, chunk.last());
                 }
             }
         }
         if (headMatch != Match.SAME) {
-            headMatch = match(timeline, head);
+            headMatch = survey.match(timeline, head);
         }
         lookedIndex = head.index();
         recent = whole ? listed : known.replacedFrom(from, listed);
-        if (foreign.contains(timeline.id())) {
+        if (survey.isForeign(timeline)) {
             LOG.atWarn()
                     .addKeyValue("timeline", timeline.id())
                     .log("another history writes to this timeline, such as a copy of this cluster; leaving it");
             writers.clear();
+            displaced = true;
             leave();
         } else {
             context.backlog().saved(head.index());
@@ -201,36 +231,73 @@ final class OwnTimeline {
         context.backlog().saved(0);
     }
 
-    /** Begins a timeline with an entry of the backlog that is not empty. Its first image must have all before. */
-    void begin(long firstIndex) throws IOException {
-        var from = Objects.requireNonNull(ancestry);
-        var parent = all.stream().anyMatch(timeline -> timeline.id().equals(from.parent())) ? from.parent() : "";
-        var origin = parent.isEmpty() ? Timeline.Origin.NEW : from.origin();
-        if (origin == Timeline.Origin.CONTINUED && foreign.contains(parent)) {
-            origin = Timeline.Origin.FORKED;
+    /**
+     * Returns the first request of a cluster that was just bootstrapped or restored. All its members derive the name of
+     * the timeline from it, and begin with it. So they begin the same timeline, however many of them try at once.
+     */
+    private Optional<Entry> firstRequest() throws IOException {
+        var origin = ancestry().origin();
+        long first = context.backlog().firstIndex();
+        // The log of a restored cluster begins after one entry for each member.
+        if ((origin != Origin.NEW && origin != Origin.RESTORED)
+                || context.member().cluster().members().size() + 1 < first) {
+            return Optional.empty();
         }
-        var begun = context.now();
-        // The order of timelines must not depend on a clock that is behind.
-        for (var older : all) {
-            var end = older.id().equals(parent) || older.equals(all.get(all.size() - 1))
-                    ? catalog.head(older).map(last -> last.end().time()).orElse(older.begun())
-                    : older.begun();
-            begun = Collections.max(List.of(begun, older.begun().plusMillis(1), end.plusMillis(1)));
-        }
-        var timeline = new TimelineName(
-                begun,
-                context.environment().random().nextLong(),
-                origin,
-                parent,
-                context.member().clusterId());
+        return context.backlog().from(first, FIRST_ENTRIES_BYTES).stream()
+                .map(LogRecord::entry)
+                .filter(entry ->
+                        entry.type() == EntryType.NORMAL && Anchor.of(entry).requestId() != 0)
+                .findFirst();
+    }
+
+    /**
+     * Begins a timeline, at the latest with an entry of the backlog that is not empty. Its first image must have that.
+     */
+    void begin(Lineage.Admitted as, long latestIndex) throws IOException {
+        var request = firstRequest();
+        long random = request.map(
+                        entry -> Anchor.of(entry).requestId() * SPREAD + Envelope.proposedMillis(entry.data()))
+                .orElseGet(context.environment().random()::nextLong);
+        var time = request.map(entry -> Envelope.proposedMillis(entry.data()))
+                .filter(millis -> 0 < millis)
+                .map(Instant::ofEpochMilli)
+                .orElseGet(context::now);
+        var timeline = all.stream()
+                .filter(each -> each.random() == random)
+                .findFirst()
+                .orElseGet(() -> new TimelineName(
+                        afterAll(time),
+                        random,
+                        as.origin(),
+                        as.parent(),
+                        context.member().clusterId(),
+                        as.parentEnd()));
         catalog.note(timeline.object(), "A backup of Kvorum. To read it: kvorumutl backup list");
-        if (origin == Timeline.Origin.CONTINUED) {
-            context.problems().gap("this member no longer has the entries after the end of the timeline " + parent);
+        if (as.origin() == Origin.CONTINUED) {
+            context.problems()
+                    .gap("this member no longer has the entries after the end of the timeline " + as.parent());
         }
+        long firstIndex = Math.min(latestIndex, request.map(Entry::index).orElse(latestIndex));
         enter(timeline, new Anchor(firstIndex - 1, 0, 0), "beginning a new timeline of the backup");
     }
 
+    /** The order of timelines must not depend on a clock that is behind. */
+    private Instant afterAll(Instant time) {
+        var ends = Stream.concat(
+                survey.others().stream().map(Lineage.Other::endTime),
+                recent().flatMap(Contents::end).map(Position::time).stream());
+        return Stream.concat(all.stream().map(TimelineName::begun), ends)
+                .map(earlier -> earlier.plusMillis(1))
+                .reduce(time, (one, other) -> Collections.max(List.of(one, other)));
+    }
+
     private void enter(TimelineName timeline, Anchor last, String message) throws IOException {
+        // The member's proof must be durable before the timeline has its data.
+        var next = new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object());
+        if (!Objects.equals(next, ancestry)) {
+            next.write(context.environment().disk(), context.settings());
+            ancestry = next;
+        }
         LOG.atInfo()
                 .addKeyValue("target", catalog.url())
                 .addKeyValue("timeline", timeline.id())
@@ -242,11 +309,7 @@ final class OwnTimeline {
         lookedIndex = last.index();
         headMatch = Match.SAME;
         context.backlog().saved(last.index());
-        var next = new Ancestry(Timeline.Origin.CONTINUED, timeline.id());
-        if (!next.equals(ancestry)) {
-            ancestry = next;
-            next.write(context.environment().disk(), context.settings());
-        }
+        survey.retain(outside(timeline));
     }
 
     /** Writes entries that follow the head. */

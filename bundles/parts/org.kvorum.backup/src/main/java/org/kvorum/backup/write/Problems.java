@@ -2,6 +2,7 @@
 package org.kvorum.backup.write;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +25,13 @@ final class Problems {
 
     /** The kinds of work. Each has at most one problem, which ends with its next success. */
     enum Step {
+        /** The member refuses to write to the target. */
+        LINEAGE,
         LOG,
         IMAGE,
         RETENTION,
         VERIFY,
+        KEY,
         /** A loop of the backup has ended by a defect. */
         LOOP
     }
@@ -54,16 +58,31 @@ final class Problems {
         var name = step.name().toLowerCase(Locale.ROOT);
         var text = "the backup cannot " + work + ": " + Failures.text(failure);
         failures.add(1, name);
+        if (remember(step, text)) {
+            var line = LOG.atWarn().addKeyValue("target", target).addKeyValue("step", name);
+            (failure instanceof IOException || failure instanceof UncheckedIOException ? line : line.setCause(failure))
+                    .addKeyValue("reason", text)
+                    .log("a step of the backup has failed");
+        }
+    }
+
+    /** Records that the member refuses to write; the text says why, and what to do. */
+    synchronized void blocked(String text) {
+        if (remember(Step.LINEAGE, text)) {
+            LOG.atError()
+                    .addKeyValue("target", target)
+                    .addKeyValue("reason", text)
+                    .log("refusing to write the backup");
+        }
+    }
+
+    /** Returns whether it is time to log the problem. */
+    private boolean remember(Step step, String text) {
         var known = current.get(step);
         long now = ticker.nanos();
         boolean logs = known == null || REMINDER_NANOS <= now - known.loggedNanos;
         current.put(step, new Problem(text, logs ? now : Objects.requireNonNull(known).loggedNanos));
-        if (logs) {
-            var line = LOG.atWarn().addKeyValue("target", target).addKeyValue("step", name);
-            (failure instanceof IOException ? line : line.setCause(failure))
-                    .addKeyValue("reason", text)
-                    .log("a step of the backup has failed");
-        }
+        return logs;
     }
 
     synchronized void succeeded(Step step) {

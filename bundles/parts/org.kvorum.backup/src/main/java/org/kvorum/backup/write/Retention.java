@@ -3,6 +3,7 @@ package org.kvorum.backup.write;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.backup.format.Catalog;
@@ -18,7 +19,14 @@ record Retention(Context context, Catalog catalog) {
 
     /** Works on a timeline and on those that it continues. The backups from before a restore or a fork stay. */
     void apply(TimelineName timeline) throws IOException {
-        var lineage = timeline.lineage(catalog.timelines(), each -> each.origin() == Timeline.Origin.CONTINUED);
+        var grace = RetentionPolicy.grace(context.options());
+        if (!context.clock()
+                .isSteady(
+                        grace, Collections.max(List.of(grace, context.options().logRetention())))) {
+            return;
+        }
+        var all = catalog.timelines();
+        var lineage = history(timeline, all);
         var images = new ArrayList<StoredImage>();
         for (var each : lineage) {
             images.addAll(catalog.images(each));
@@ -42,7 +50,7 @@ record Retention(Context context, Catalog catalog) {
             }
         }
         images.removeAll(obsolete);
-        int chunks = base == null ? 0 : deleteLog(lineage, base, images);
+        int chunks = base == null ? 0 : deleteLog(lineage, base, images, all.size() == lineage.size());
         if (chunks > 0 || !obsolete.isEmpty()) {
             LOG.atInfo()
                     .addKeyValue("images", obsolete.size())
@@ -51,11 +59,28 @@ record Retention(Context context, Catalog catalog) {
         }
     }
 
-    private int deleteLog(List<TimelineName> lineage, StoredImage base, List<StoredImage> kept) throws IOException {
+    /** Returns a timeline and those that it continues. One that has lived on is another cluster's. */
+    private List<TimelineName> history(TimelineName timeline, List<TimelineName> all) throws IOException {
+        var lineage = timeline.lineage(all, each -> each.origin() == Timeline.Origin.CONTINUED);
+        for (int i = lineage.size() - 1; i > 0; i--) {
+            var child = lineage.get(i);
+            if (catalog.head(lineage.get(i - 1))
+                    .filter(last -> child.parentEnd() < last.end().index()
+                            && ImagePolicy.isFuture(last.end().time(), child.begun()))
+                    .isPresent()) {
+                return lineage.subList(i, lineage.size());
+            }
+        }
+        return lineage;
+    }
+
+    /** Beside other histories, the names of empty timelines stay: they show which history is the older one. */
+    private int deleteLog(List<TimelineName> lineage, StoredImage base, List<StoredImage> kept, boolean alone)
+            throws IOException {
         int count = 0;
         for (var older : lineage.subList(0, lineage.indexOf(base.timeline()))) {
             count += catalog.deleteChunks(older, Long.MAX_VALUE);
-            if (lineage.indexOf(older) < lineage.indexOf(kept.get(0).timeline())) {
+            if (alone && lineage.indexOf(older) < lineage.indexOf(kept.get(0).timeline())) {
                 catalog.delete(older.object());
             }
         }

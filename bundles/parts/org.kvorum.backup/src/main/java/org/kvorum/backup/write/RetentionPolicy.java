@@ -5,8 +5,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,7 @@ final class RetentionPolicy {
 
     private final List<StoredImage> images;
     private final BackupOptions options;
+    private final Map<StoredImage, Instant> made;
     private final Instant asOf;
 
     /** The usable images that are older than the grace time. */
@@ -34,12 +38,39 @@ final class RetentionPolicy {
     RetentionPolicy(List<StoredImage> images, Instant now, BackupOptions options) {
         this.images = images;
         this.options = options;
-        var window = options.logRetention();
-        this.asOf = now.minus(window.isZero() ? GRACE : Collections.min(List.of(GRACE, window)));
+        this.made = times(images, now);
+        this.asOf = now.minus(grace(options));
         this.settled = images.stream()
-                .takeWhile(image -> !image.name().made().isAfter(asOf))
+                .takeWhile(image -> !made(image).isAfter(asOf))
                 .filter(StoredImage::isUsable)
                 .toList();
+    }
+
+    static Duration grace(BackupOptions options) {
+        var window = options.logRetention();
+        return window.isZero() ? GRACE : Collections.min(List.of(GRACE, window));
+    }
+
+    /** An image whose time is in the future, or before that of an earlier image, is as young as the next one. */
+    private static Map<StoredImage, Instant> times(List<StoredImage> images, Instant now) {
+        var times = new HashMap<StoredImage, Instant>();
+        var doubtful = new ArrayList<StoredImage>();
+        var last = Instant.MIN;
+        for (var image : images) {
+            var time = image.name().made();
+            doubtful.add(image);
+            if (!time.isAfter(now) && !time.isBefore(last)) {
+                doubtful.forEach(each -> times.put(each, time));
+                doubtful.clear();
+                last = time;
+            }
+        }
+        doubtful.forEach(each -> times.put(each, now));
+        return times;
+    }
+
+    private Instant made(StoredImage image) {
+        return Objects.requireNonNull(made.get(image));
     }
 
     /** Returns the base; empty if all objects are needed. With proofs, it is never newer than the last proven image. */
@@ -50,8 +81,8 @@ final class RetentionPolicy {
         int proven = options.verifies() ? lastVerified().map(images::indexOf).orElse(-1) : images.size();
         var windowStart = asOf.minus(options.logRetention());
         return settled.stream()
-                .takeWhile(image ->
-                        images.indexOf(image) <= proven && !image.name().made().isAfter(windowStart))
+                .takeWhile(
+                        image -> images.indexOf(image) <= proven && !made(image).isAfter(windowStart))
                 .reduce((older, newer) -> newer);
     }
 
@@ -101,12 +132,12 @@ final class RetentionPolicy {
     }
 
     private boolean isOlder(StoredImage image, Duration age) {
-        return image.name().made().isBefore(asOf.minus(age));
+        return made(image).isBefore(asOf.minus(age));
     }
 
-    private static boolean sharePeriod(@Nullable StoredImage first, StoredImage second, Duration period) {
+    private boolean sharePeriod(@Nullable StoredImage first, StoredImage second, Duration period) {
         return first != null
-                && first.name().made().toEpochMilli() / period.toMillis()
-                        == second.name().made().toEpochMilli() / period.toMillis();
+                && made(first).toEpochMilli() / period.toMillis()
+                        == made(second).toEpochMilli() / period.toMillis();
     }
 }

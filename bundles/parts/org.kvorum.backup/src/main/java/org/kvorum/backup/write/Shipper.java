@@ -3,24 +3,46 @@ package org.kvorum.backup.write;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.kvorum.api.backup.Timeline;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.Setting;
-import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
+import org.kvorum.backup.write.OwnTimeline.Look;
 import org.kvorum.backup.write.Problems.Step;
+import org.kvorum.command.AlarmRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the log to the target, if this member is the writer, and tells the upkeep what it has seen. Log loop. */
+/**
+ * Polls the target, and does what its {@link ShipperState} says: begins a timeline, writes the log, or nothing. Its
+ * durable state is the {@link org.kvorum.backup.format.Ancestry}. Log loop.
+ */
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
+    private static final long LATE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long CHUNK_BYTES = 4 << 20;
-    private static final long TICK_NANOS_MAX = Duration.ofMillis(500).toNanos();
+    private static final AlarmRequest LIST_ALARMS = new AlarmRequest(0, 0, 0);
+    private static final String NOT_FOUND = "this member has not found or begun its timeline in the target yet";
+
+    /**
+     * The state, and what has led to it.
+     *
+     * @param sinceNanos when it was entered
+     * @param writer see {@link WriterPolicy}
+     * @param look the last poll; {@code null} before the first one
+     */
+    private record Phase(
+            ShipperState state,
+            long sinceNanos,
+            boolean writer,
+            @Nullable Look look) {}
 
     private final Context context;
     private final Catalog catalog;
@@ -28,17 +50,13 @@ final class Shipper {
     private final OwnTimeline timeline;
     private final Imager imager;
     private final Upkeep upkeep;
-    private final long intervalNanos;
-    private final long tickNanos;
+    private final Polling polling;
 
-    private volatile boolean writing;
-    private boolean mustLook = true;
-    private boolean wrote;
-    private boolean led;
-    private long lookedNanos;
-    private long checkedNanos;
-    private long retryNanos;
-    private long pauseNanos;
+    private volatile Phase phase;
+
+    /** Why a restore would fail now, by the last step. */
+    private volatile List<String> findings = List.of(NOT_FOUND);
+
     private long uploadNanos;
 
     /** Since when this member could begin the timeline that is missing. */
@@ -53,19 +71,30 @@ final class Shipper {
         this.loop = loop;
         this.timeline = new OwnTimeline(context, catalog);
         this.imager = imager;
-        this.upkeep = new Upkeep(context, loop, imager, reader, () -> mustLook = true);
-        this.intervalNanos = context.options().logInterval().toNanos();
-        this.tickNanos = Math.min(intervalNanos / 10, TICK_NANOS_MAX);
-        this.retryNanos = context.nanos();
-        this.checkedNanos = retryNanos;
+        this.polling = new Polling(context.options(), context.environment().ticker());
+        this.upkeep = new Upkeep(context, loop, imager, reader, polling::request);
+        this.phase = new Phase(ShipperState.SEARCHING, context.nanos(), false, null);
     }
 
+    /** Any thread. */
     boolean isWriting() {
-        return writing;
+        var state = phase.state;
+        return state == ShipperState.WRITING || state == ShipperState.BEGINNING;
     }
 
+    /** Any thread. */
     Optional<Contents> recent() {
         return timeline.recent();
+    }
+
+    /** Returns why a restore would fail now, apart from the steps that have failed; any thread. */
+    List<String> findings() {
+        return findings;
+    }
+
+    /** Returns whether the findings are too old to rely on; any thread. */
+    boolean isStale() {
+        return context.options().checkNanos() + LATE_NANOS < polling.ageNanos();
     }
 
     /** Begins the work; any thread. Blocks to read one small file. */
@@ -82,120 +111,216 @@ final class Shipper {
 
     private boolean expectsNewTimeline() {
         try {
-            return context.settings().get(Setting.FORCE_NEW_CLUSTER)
-                    || Ancestry.read(context.environment().disk(), context.settings())
-                                    .origin()
-                            != Timeline.Origin.CONTINUED;
+            return timeline.ancestry().origin() != Origin.CONTINUED;
         } catch (IOException e) {
-            context.problems().failed(Step.LOG, "read the file of its timeline", e);
+            context.problems().failed(Step.LOG, "use the file of its timeline", e);
             return true;
         }
     }
 
     private void tick() {
-        boolean shipped = 0 <= context.nanos() - retryNanos && step(false);
-        loop.schedule(shipped ? Duration.ZERO : Duration.ofNanos(tickNanos), this::tick);
+        // The clock must be read to notice a step.
+        var unused = context.now();
+        boolean more = polling.mayTry() && step(false);
+        loop.schedule(more ? Duration.ZERO : Duration.ofNanos(polling.tickNanos()), this::tick);
     }
 
     /** Writes the entries that wait, before the member stops. */
     void flush() {
-        boolean more = writing;
+        boolean more = isWriting();
         while (more) {
             more = step(true);
         }
     }
 
-    /** Returns whether it has written a chunk. */
+    /** Returns whether it has written an object. */
     private boolean step(boolean last) {
         try {
-            boolean looks = isLookDue();
+            boolean looks = polling.isDue(context.member().isLeader(), pollNanos());
             if (looks) {
                 look();
             }
-            boolean shipped = writing && !timeline.isBehind() && ship(looks, last);
-            if (looks || shipped) {
-                pauseNanos = 0;
+            boolean wrote =
+                    switch (phase.state) {
+                        case BEGINNING -> !last && begin(looks);
+                        case WRITING -> ship(last);
+                        case SEARCHING, STANDING_BY, PAUSED, REFUSED, MISSING -> false;
+                    };
+            if (looks || wrote) {
+                polling.succeeded();
                 context.problems().succeeded(Step.LOG);
-                if (writing && !last && timeline.canContinue()) {
-                    upkeep.consider(timeline.recent().orElseThrow());
+                findings = find();
+                if (phase.state == ShipperState.WRITING && !last && timeline.canContinue()) {
+                    upkeep.consider(
+                            timeline.recent().orElseThrow(), timeline.head().index());
                 }
             }
-            return shipped;
+            return wrote;
         } catch (IOException | RuntimeException | LinkageError e) {
-            context.problems().failed(Step.LOG, writing ? "write the log" : "be checked", e);
+            context.problems().failed(Step.LOG, isWriting() ? "write the log" : "be checked", e);
             catalog.reset();
-            // The object may have arrived although the call has failed.
-            mustLook = true;
-            pauseNanos = Math.min(2 * pauseNanos + tickNanos, context.options().lookNanos());
-            retryNanos = context.nanos() + pauseNanos;
+            polling.failed();
             return false;
         }
     }
 
-    private boolean isLookDue() {
-        boolean leads = context.member().isLeader();
-        boolean elected = leads && !led;
-        led = leads;
-        long since = context.nanos() - lookedNanos;
+    private long pollNanos() {
         var options = context.options();
-        return mustLook
-                || elected
-                || (writing && timeline.isBehind() && 2 * tickNanos <= since)
-                || ((wrote || context.backlog().hasUnsaved()) && options.lookNanos() <= since)
-                || options.checkNanos() <= since;
+        if (phase.state.isBlocked()) {
+            return Math.min(options.lookNanos(), options.checkNanos() / 2);
+        }
+        var look = phase.look;
+        if (phase.writer && look != null && look.behind()) {
+            return 2 * polling.tickNanos();
+        }
+        if (timeline.recent().filter(recent -> !recent.usable().isEmpty()).isEmpty()) {
+            return options.observationNanos() / 5;
+        }
+        boolean busy = context.backlog().hasUnsaved() || !findings.isEmpty();
+        return Math.min(busy ? options.lookNanos() : Long.MAX_VALUE, options.checkNanos());
     }
 
     private void look() throws IOException {
-        boolean thorough = context.options().checkNanos() <= context.nanos() - checkedNanos;
+        boolean thorough = polling.isThorough();
         var before = timeline.recent().map(Contents::name);
-        var others = timeline.look(thorough);
+        // Another cluster may have begun a timeline at the same time as this one.
+        boolean wary = phase.state.isBlocked()
+                || (phase.state != ShipperState.STANDING_BY
+                        && nanosInState() < context.options().checkNanos());
+        var look = timeline.look(thorough, wary);
         if (!timeline.recent().map(Contents::name).equals(before)) {
             imager.dropEarly();
         }
-        mustLook = false;
-        wrote = false;
-        lookedNanos = context.nanos();
-        checkedNanos = thorough ? lookedNanos : checkedNanos;
+        polling.polled(thorough);
         var backlog = context.backlog();
         backlog.dropBefore(Math.min(comparedIndex, timeline.head().index()));
         comparedIndex = timeline.canContinue() ? timeline.head().index() : 0;
         var member = context.member();
-        boolean writes = new WriterPolicy(member.memberId(), member.leader(), others, backlog.lagNanos())
-                .writes(writing, context.options());
-        if (writes != writing) {
-            writing = writes;
-            LOG.atInfo().log(writes ? "this member writes the backup" : "another member writes the backup");
+        boolean writer = new WriterPolicy(member.memberId(), member.leader(), look.writers(), backlog.lagNanos())
+                .writes(phase.writer, context.options());
+        boolean overdue = phase.state == ShipperState.SEARCHING
+                && backlog.hasUnsaved()
+                && 3 * context.options().observationNanos() <= nanosInState();
+        var facts = new ShipperState.Facts(look.verdict(), writer, look.behind(), timeline.canContinue(), overdue);
+        enter(phase.state.next(facts), writer, look);
+        if (phase.state == ShipperState.WRITING && look.seemsReplaced() && !backlog.hasUnsaved()) {
+            // An entry that changes nothing shows a restore, and the copy, that this idle cluster still runs.
+            var unused = member.propose(LIST_ALARMS, Caller.process());
         }
-        if (!writes || timeline.canContinue()) {
-            readyNanos = OptionalLong.empty();
-        }
-        if (!writes) {
-            context.problems().standBy();
+        if (thorough) {
+            checkKey();
         }
     }
 
+    private void checkKey() {
+        try {
+            context.keys().checkIdentity();
+            context.problems().succeeded(Step.KEY);
+        } catch (IOException e) {
+            context.problems().failed(Step.KEY, "be read by this member", e);
+        }
+    }
+
+    private void enter(ShipperState state, boolean writer, Look look) {
+        var before = phase;
+        phase = new Phase(state, state == before.state ? before.sinceNanos : context.nanos(), writer, look);
+        if (state != ShipperState.BEGINNING) {
+            readyNanos = OptionalLong.empty();
+        }
+        if (state.isBlocked()) {
+            context.problems().blocked(problem(look.verdict()));
+        } else {
+            context.problems().succeeded(Step.LINEAGE);
+        }
+        if (!writer || state.isBlocked()) {
+            context.problems().standBy();
+        }
+        if (state != before.state && state == ShipperState.WRITING) {
+            LOG.atInfo().log("this member writes the backup");
+        } else if (before.writer && !writer) {
+            LOG.atInfo().log("another member writes the backup");
+        }
+    }
+
+    private static String problem(Lineage.Verdict verdict) {
+        return verdict instanceof Lineage.Blocked blocked ? blocked.problem() : ((Lineage.Unproven) verdict).problem();
+    }
+
+    private long nanosInState() {
+        return context.nanos() - phase.sinceNanos;
+    }
+
+    private List<String> find() {
+        var recent = timeline.recent();
+        var look = phase.look;
+        if (phase.state.isBlocked()) {
+            return List.of();
+        }
+        if (recent.isEmpty() || look == null) {
+            // A member that was just sent a snapshot has no entry to compare until the next write.
+            return context.backlog().hasUnsaved() ? List.of(NOT_FOUND) : List.of();
+        }
+        var found = new ArrayList<String>();
+        ImagePolicy.defect(recent.get(), timeline.head().index(), context.keys().fingerprint())
+                .ifPresent(defect -> found.add(defect + ", so a restore would fail until the next snapshot"));
+        look.overlap().ifPresent(found::add);
+        return List.copyOf(found);
+    }
+
+    /** Begins a timeline if it is time for that. The next poll shows whether another cluster was faster. */
+    private boolean begin(boolean looked) throws IOException {
+        var backlog = context.backlog();
+        var look = phase.look;
+        if (look == null
+                || !(look.verdict() instanceof Lineage.Admitted admitted)
+                || !backlog.hasUnsaved()
+                || !mayBegin(admitted.origin())) {
+            return false;
+        }
+        // Without a poll, another member may have written the entries that this one has lost.
+        polling.request();
+        if (!looked) {
+            return false;
+        }
+        long early = imager.earlyIndex();
+        boolean fromEarly = backlog.firstIndex() <= early;
+        if (!fromEarly) {
+            imager.dropEarly();
+        }
+        timeline.begin(admitted, fromEarly ? early : backlog.tipIndex());
+        return true;
+    }
+
+    /**
+     * Returns whether this member can write the first image of a timeline, has let the others go first, and has had the
+     * time to see whether the parent is still being written.
+     */
+    private boolean mayBegin(Origin origin) {
+        var member = context.member();
+        if (!member.joined().isDone() || !context.source().isTrusted()) {
+            return false;
+        }
+        if (readyNanos.isEmpty()) {
+            readyNanos = OptionalLong.of(context.nanos());
+        }
+        long place = WriterPolicy.place(
+                member.memberId(), member.leader(), member.cluster().members());
+        var options = context.options();
+        long observation = origin == Origin.RESTORED || origin == Origin.FORKED ? options.observationNanos() : 0;
+        return observation + place * options.lookNanos() <= context.nanos() - readyNanos.getAsLong();
+    }
+
     /** Writes a chunk if the oldest entry is due, or if the member stops. Returns whether it has written. */
-    private boolean ship(boolean looked, boolean last) throws IOException {
+    private boolean ship(boolean last) throws IOException {
         var backlog = context.backlog();
         if (!backlog.hasUnsaved()) {
             return false;
         }
         if (!timeline.canContinue()) {
-            if (last || !mayBegin()) {
-                return false;
-            }
-            if (!looked) {
-                // Another member may have written the entries that this one has lost.
-                mustLook = true;
-                return false;
-            }
-            long early = imager.earlyIndex();
-            boolean fromEarly = backlog.firstIndex() <= early;
-            if (!fromEarly) {
-                imager.dropEarly();
-            }
-            timeline.begin(fromEarly ? early : backlog.tipIndex());
-        } else if (!last && !isDue(backlog)) {
+            polling.request();
+            return false;
+        }
+        if (!last && timeline.head().term() != 0 && !isDue(backlog)) {
             return false;
         }
         long start = context.nanos();
@@ -209,28 +334,14 @@ final class Shipper {
             return false;
         }
         timeline.append(records.subList(0, count));
-        wrote = true;
+        polling.wrote();
         uploadNanos = Math.max(context.nanos() - start, uploadNanos - uploadNanos / 4);
         return true;
     }
 
-    /** Returns whether this member can write the first image of a timeline, and has let the others go first. */
-    private boolean mayBegin() {
-        var member = context.member();
-        if (!member.joined().isDone() || !context.source().isTrusted()) {
-            return false;
-        }
-        if (readyNanos.isEmpty()) {
-            readyNanos = OptionalLong.of(context.nanos());
-        }
-        long place = WriterPolicy.place(
-                member.memberId(), member.leader(), member.cluster().members());
-        return place * context.options().lookNanos() <= context.nanos() - readyNanos.getAsLong();
-    }
-
     /** Begins early enough for the upload to end within the interval, but writes at most four chunks in it. */
     private boolean isDue(Backlog backlog) {
-        long wait = Math.max(intervalNanos / 4, intervalNanos - 2 * tickNanos - 2 * uploadNanos);
-        return wait <= backlog.lagNanos();
+        long interval = context.options().logInterval().toNanos();
+        return Math.max(interval / 4, interval - 2 * polling.tickNanos() - 2 * uploadNanos) <= backlog.lagNanos();
     }
 }

@@ -4,6 +4,7 @@ package org.kvorum.backup.write;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.env.EventLoop;
@@ -44,12 +45,16 @@ final class Upkeep {
         this.changed = changed;
     }
 
-    void consider(Contents recent) {
+    void consider(Contents recent, long headIndex) {
         recent.cutImages().forEach(context.problems()::gap);
         if (ImagePolicy.hasGap(recent)) {
             recent.gaps().forEach(context.problems()::gap);
         }
-        var reason = ImagePolicy.reason(recent, context.now(), context.options())
+        if (ImagePolicy.lacksEnd(recent, headIndex)) {
+            context.problems().gap("the chunks up to the log entry " + headIndex + " have disappeared from the target");
+        }
+        var defect = ImagePolicy.defect(recent, headIndex, context.keys().fingerprint());
+        var reason = defect.or(() -> ImagePolicy.reason(recent, context.now(), context.options()))
                 .or(() -> Optional.of("the last proof has found damage").filter(any -> proofFailed));
         // An object may arrive although its call has failed, or come from another member.
         if (reason.isEmpty()) {
@@ -58,21 +63,24 @@ final class Upkeep {
         if (isProven(recent)) {
             context.problems().succeeded(Step.VERIFY);
         }
-        if (reason.isPresent() && !imaging && context.source().isTrusted()) {
+        if (reason.isPresent()
+                && !imaging
+                && context.source().isTrusted()
+                && !context.source().isDefragmenting()) {
             takeImage(recent.name(), reason.get());
-        } else if (!verifying && isProofDue(recent)) {
+        } else if (!verifying && defect.isEmpty() && context.options().verifies() && !isProven(recent)) {
             verify(recent.name());
         }
     }
 
     private void takeImage(TimelineName timeline, String reason) {
         imaging = true;
-        proofFailed = false;
         var unused = imager.take(timeline, reason)
                 .whenCompleteAsync(
                         (done, failure) -> {
                             if (failure == null) {
                                 imagePauseNanos = 0;
+                                proofFailed = false;
                                 context.problems().succeeded(Step.IMAGE);
                             } else {
                                 // Each attempt reads the whole database.
@@ -82,30 +90,25 @@ final class Upkeep {
                                                         .logInterval()
                                                         .toNanos(),
                                         5 * context.options().checkNanos());
-                                context.problems().failed(Step.IMAGE, "write an image", Futures.unwrap(failure));
+                                context.problems().failed(Step.IMAGE, "write a snapshot", Futures.unwrap(failure));
                             }
                             after(Duration.ofNanos(imagePauseNanos), () -> imaging = false);
                         },
                         loop);
     }
 
-    private boolean isProofDue(Contents recent) {
-        return context.options().verifies()
-                && !recent.usable().isEmpty()
-                && !ImagePolicy.hasGap(recent)
-                && !isProven(recent);
-    }
-
     private boolean isProven(Contents recent) {
-        return lastProof(recent)
+        return lastProof(recent, context.now())
                 .filter(last -> !ImagePolicy.hasPassed(context.options().verifyInterval(), last, context.now()))
                 .isPresent();
     }
 
-    static Optional<Instant> lastProof(Contents recent) {
+    /** Returns the time of the last verification, except those by a clock that was ahead. */
+    static Optional<Instant> lastProof(Contents recent, Instant now) {
         return recent.usable().stream()
-                .flatMap(image -> image.verified().stream())
-                .reduce((older, newer) -> newer);
+                .flatMap(image -> image.verifications().stream())
+                .filter(time -> !ImagePolicy.isFuture(time, now))
+                .max(Comparator.naturalOrder());
     }
 
     private void verify(TimelineName timeline) {

@@ -20,8 +20,8 @@ record WriterPolicy(long self, long leader, Set<Long> others, long lagNanos) {
     private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
     /**
-     * Returns how many looks a writer waits before it begins a timeline, so that the voters of a new cluster do not
-     * begin one each. A learner comes later than they, and would have seen theirs.
+     * Returns how many looks a writer waits before it begins a timeline, so that the voters rarely begin one each after
+     * a gap. A learner comes later than they, and would have seen theirs.
      */
     static int place(long self, long leader, List<MemberInfo> members) {
         return members.stream()

@@ -86,6 +86,16 @@ final class ChunkTest {
     }
 
     @Test
+    void identityMustBelongToARecipient() throws Exception {
+        var pair = newKey();
+        var keys = new Keys(List.of(pair.getPublic().toString()), IDENTITY.toString(), environment.disk());
+        identity(new String(pair.getPrivate().getEncoded(), StandardCharsets.US_ASCII));
+        keys.checkIdentity();
+        identity(new String(newKey().getPrivate().getEncoded(), StandardCharsets.US_ASCII));
+        assertThatThrownBy(keys::checkIdentity).hasMessageContaining("belongs to one of the --backup-recipients");
+    }
+
+    @Test
     void wrongKeysAreRefusedWithoutTheirText() throws Exception {
         var secret = new String(newKey().getPrivate().getEncoded(), StandardCharsets.US_ASCII);
         for (var wrong : List.of(secret, "age1", "", "ssh-ed25519 AAAA")) {

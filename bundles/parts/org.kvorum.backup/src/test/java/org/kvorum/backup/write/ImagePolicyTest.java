@@ -44,8 +44,9 @@ final class ImagePolicyTest {
                 List.of(new StoredImage(timeline, image, 1, List.of())),
                 first == 0 ? List.of() : List.of(chunk),
                 List.of());
-        var found = ImagePolicy.reason(
-                recent, MADE.plus(Duration.ofHours(hours)), BackupOptions.of(MemberSettings.DEFAULTS));
+        var found = ImagePolicy.defect(recent, 10, "")
+                .or(() -> ImagePolicy.reason(
+                        recent, MADE.plus(Duration.ofHours(hours)), BackupOptions.of(MemberSettings.DEFAULTS)));
         assertThat(found.isEmpty()).isEqualTo(reason.isEmpty());
         assertThat(found.orElse("")).contains(reason);
     }

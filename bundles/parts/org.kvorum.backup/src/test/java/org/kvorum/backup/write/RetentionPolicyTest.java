@@ -71,6 +71,19 @@ final class RetentionPolicyTest {
         assertThat(obsolete(images, 85, DEFAULTS, true)).containsExactly(5L, 10L);
     }
 
+    private static StoredImage madeAt(long index, long minute) {
+        var name = new ImageName(new Position(index, index, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false);
+        return new StoredImage(TIMELINE, name, 1, List.of());
+    }
+
+    @Test
+    void imageFromAWrongClockIsAsYoungAsTheNextOne() {
+        var ahead = List.of(image(0), madeAt(60, 1_000_000), image(120), image(9_990));
+        assertThat(new RetentionPolicy(ahead, at(10_000), DEFAULTS).base()).contains(image(120));
+        var behind = List.of(image(0), madeAt(9_900, -1_000_000), image(9_990));
+        assertThat(new RetentionPolicy(behind, at(10_000), DEFAULTS).base()).contains(image(0));
+    }
+
     @Test
     void keepsTheImageAfterAGap() {
         var images = LongStream.range(0, 12).mapToObj(i -> image(5 * i)).toList();

@@ -104,6 +104,11 @@ final class ThreadEventLoop implements EventLoop {
 
     @Override
     public void close() {
+        close(Duration.ofNanos(DELAY_NANOS_MAX));
+    }
+
+    @Override
+    public void close(Duration timeout) {
         if (inLoop()) {
             throw new IllegalStateException("loop " + thread.getName() + " cannot wait for its own end");
         }
@@ -115,7 +120,7 @@ final class ThreadEventLoop implements EventLoop {
         boolean interrupted = false;
         while (true) {
             try {
-                thread.join();
+                thread.join(Math.max(1, timeout.toMillis()));
                 break;
             } catch (InterruptedException e) {
                 interrupted = true;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,17 @@ final class ThreadEventLoopTest {
 
     private EventLoop newLoop(Consumer<Throwable> failure) {
         return environment.newEventLoop("loop under test", failure);
+    }
+
+    @Test
+    void closeWithATimeoutLeavesATaskThatHangs() {
+        var loop = newLoop();
+        var release = new Semaphore(0);
+        loop.execute(release::acquireUninterruptibly);
+        loop.close(Duration.ofMillis(10));
+        release.release();
+        loop.close();
+        assertThat(release.availablePermits()).isZero();
     }
 
     @Test

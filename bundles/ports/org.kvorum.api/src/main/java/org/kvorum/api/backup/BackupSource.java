@@ -15,6 +15,12 @@ public interface BackupSource {
     /** Returns whether the member's data may be copied: no damage is known, and no doubt. */
     boolean isTrusted();
 
+    /** Returns whether a defragmentation runs. It waits for each open {@link #image}. */
+    boolean isDefragmenting();
+
+    /** Returns whether a member with this id was removed from the cluster. */
+    boolean isRemoved(long memberId);
+
     /**
      * Returns an image of the database; the caller must close it.
      *

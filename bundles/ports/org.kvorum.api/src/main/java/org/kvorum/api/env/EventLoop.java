@@ -29,4 +29,12 @@ public interface EventLoop extends Executor, AutoCloseable {
      */
     @Override
     void close();
+
+    /**
+     * Like {@link #close()}, but returns after the timeout if a task hangs. The enqueued tasks may then still run
+     * later. A loop without a thread of its own ignores the timeout.
+     */
+    default void close(Duration timeout) {
+        close();
+    }
 }

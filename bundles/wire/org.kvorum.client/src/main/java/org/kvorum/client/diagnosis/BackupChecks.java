@@ -53,7 +53,12 @@ record BackupChecks(List<Told> members, List<String> others) {
     }
 
     List<Finding> findings() {
-        return Stream.of(problems(), lag().stream(), proof().stream(), targets().stream(), missingFlag().stream())
+        return Stream.of(
+                        problems(),
+                        lag().stream(),
+                        proof().stream(),
+                        targets().or(this::unshared).stream(),
+                        missingFlag().stream())
                 .flatMap(found -> found)
                 .toList();
     }
@@ -134,6 +139,30 @@ record BackupChecks(List<Told> members, List<String> others) {
                 "",
                 "The targets of the backup differ: " + list + ".",
                 "Give all members the same --backup-to, so that each can continue the backup of another."));
+    }
+
+    /** Two writers of one target soon see the same last snapshot, and one of them then stands by. */
+    private Optional<Finding> unshared() {
+        var writers = members.stream()
+                .filter(member ->
+                        member.status().writing() && member.status().lastImage().isPresent())
+                .toList();
+        if (writers.stream()
+                        .map(member -> member.status().lastImage())
+                        .distinct()
+                        .count()
+                < 2) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                WARNING,
+                Topic.BACKUP,
+                "",
+                writers.stream().map(Told::name).collect(Collectors.joining(", ")) + " each write the backup to "
+                        + writers.get(0).status().target()
+                        + ", and see different snapshots there: the target is not shared.",
+                "Mount the same file system on all hosts, or check the endpoint of the store. A backup on a member's own"
+                        + " disk is lost with that disk."));
     }
 
     private Optional<Finding> missingFlag() {

@@ -373,6 +373,12 @@ final class DiagnosisTest {
                         backedUp().with(3, m -> m.target = "s3://b"),
                         "DEGRADED 1; WARNING BACKUP",
                         "m3 has s3://b"),
+                row("two writers for a while", backedUp().with(2, m -> m.writing = true), "HEALTHY 1", "works"),
+                row(
+                        "no shared disk",
+                        backedUp().all(m -> m.writing = true).with(2, m -> m.snapshotAge = Duration.ofMinutes(9)),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "the target is not shared"),
                 row("one lacks the flag", backedUp().with(3, m -> m.target = ""), "HEALTHY 1; NOTE BACKUP", "on m3"),
                 row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a works"));
     }

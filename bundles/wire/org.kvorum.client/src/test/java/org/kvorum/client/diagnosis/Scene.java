@@ -62,6 +62,7 @@ final class Scene {
         String target = "";
         boolean writing;
         Duration lag = Duration.ZERO;
+        Duration snapshotAge = Duration.ofMinutes(10);
         Optional<Duration> proofAge = Optional.empty();
         List<String> backupProblems = List.of();
         final Set<Long> unreached = new HashSet<>();
@@ -181,7 +182,7 @@ final class Scene {
                         "",
                         actor.writing,
                         actor.lag,
-                        Optional.of(Instant.EPOCH.minusSeconds(600)),
+                        Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
                         actor.proofAge.map(Instant.EPOCH::minus),
                         actor.backupProblems));
         return new Observation(

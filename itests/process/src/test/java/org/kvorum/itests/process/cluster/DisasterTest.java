@@ -255,7 +255,7 @@ class DisasterTest {
                 .doesNotContain("hunter2");
     }
 
-    /** Returns the chunks of the timeline that was written last. On a busy machine, each member may have begun one. */
+    /** Returns the chunks of the timeline that was written last. */
     private static List<StoredChunk> lastTimeline(Path backup) {
         var all = StoredChunk.in(backup);
         var last = Collections.max(all, Comparator.comparingLong(StoredChunk::last));

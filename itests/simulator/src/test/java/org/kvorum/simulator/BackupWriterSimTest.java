@@ -1,0 +1,596 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.simulator.Interception.wrap;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.Member;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.Setting;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.CompactionRequest;
+import org.kvorum.raft.Entry;
+
+/** The writer of the backup does no harm after an operator's mistakes, and says when a restore would fail. */
+final class BackupWriterSimTest {
+    private static final Path TIMELINE_FILE = Path.of("/data/member/kvorum/timeline");
+    private static final String RECIPIENT = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+    private static final String[] USUAL = {
+        "--backup-log-interval=1s",
+        "--backup-image-interval=1h",
+        "--backup-image-log-bytes=100000000",
+        "--backup-retention-log=24h",
+        "--backup-verify-interval=0s"
+    };
+
+    private UnaryOperator<BackupFactory> mutation = backups -> backups;
+
+    @SuppressWarnings("NullAway.Init")
+    private ScriptedCluster cluster;
+
+    private void start(Mixture mixture, String... flags) {
+        var sabotage = new Sabotage() {
+            @Override
+            public BackupFactory on(BackupFactory backups) {
+                return mutation.apply(backups);
+            }
+        };
+        var scenario = mixture.and(Scenario.SNAPSHOT_COUNT, 10_000).of(1);
+        cluster = new ScriptedCluster(
+                scenario,
+                sabotage,
+                Stream.concat(Stream.of(USUAL), Stream.of(flags)).toArray(String[]::new));
+        cluster.await(() -> status(cluster.leader()).lastImage().isPresent());
+    }
+
+    private void start(String... flags) {
+        start(Mixture.backups(), flags);
+    }
+
+    /** Checks that a test fails with a mutant of the writer, at the assertion with this description. */
+    private void assertNoticed(UnaryOperator<BackupFactory> mutant, ThrowingCallable test, String description) {
+        mutation = mutant;
+        assertThatThrownBy(test).isInstanceOf(AssertionError.class).hasMessageContaining(description);
+    }
+
+    private static BackupStatus status(Member member) {
+        return member.diagnostics().backup();
+    }
+
+    private static String problems(Member member) {
+        return String.join("; ", status(member).problems());
+    }
+
+    private long put(Member member) {
+        assertThat(cluster.succeeds(ScriptedCluster.put(member, "k", 1))).isTrue();
+        return member.keys().store().revision();
+    }
+
+    /** Writes to each member once a second; returns the last revision of the first one. */
+    private long work(int seconds, Member... members) {
+        for (int i = 0; i < seconds; i++) {
+            Stream.of(members).forEach(this::put);
+            pass(1);
+        }
+        return members[0].keys().store().revision();
+    }
+
+    private void pass(int seconds) {
+        cluster.runFor(Duration.ofSeconds(seconds));
+    }
+
+    private Set<String> objects() {
+        return Set.copyOf(cluster.target().objects().keySet());
+    }
+
+    private List<Timeline> timelines() throws IOException {
+        try (var backup = cluster.spare().readBackup()) {
+            return backup.timelines();
+        }
+    }
+
+    private long latest() throws IOException {
+        try (var backup = cluster.spare().readBackup()) {
+            return backup.plan(new Moment.Latest(), "").end().revision();
+        }
+    }
+
+    private void restartAll(UnaryOperator<Map<Path, Bytes>> files) {
+        cluster.machines().forEach(cluster::kill);
+        for (var machine : cluster.machines()) {
+            machine.setFiles(files.apply(machine.files()));
+            assertThat(machine.start()).isEmpty();
+        }
+        cluster.await(() -> cluster.members().size() == 3);
+    }
+
+    private Member run(Machine machine) {
+        assertThat(machine.start()).isEmpty();
+        cluster.await(() -> machine.hasNewMember() || machine.member().isPresent());
+        cluster.await(() -> machine.member().isPresent());
+        return machine.member().orElseThrow();
+    }
+
+    private Machine restored() throws IOException {
+        var machine = cluster.alone(240);
+        try (var backup = machine.readBackup()) {
+            machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+        }
+        return machine;
+    }
+
+    // ------------------------------------------------------------ a target belongs to one lineage
+
+    @Test
+    void clusterThatStartsWithoutItsVolumesWritesAndDeletesNothing() throws IOException {
+        start("--backup-image-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s");
+        work(3, cluster.leader());
+        pass(30);
+        var volumes = cluster.machines().stream().map(Machine::files).toList();
+        var before = objects();
+        restartAll(files -> Map.of());
+        work(40, cluster.leader());
+        // Its log is now longer than the one in the backup.
+        restartAll(files -> files);
+        work(40, cluster.leader());
+        assertThat(objects()).as("the target is unchanged").isEqualTo(before);
+        for (var member : cluster.members()) {
+            assertThat(problems(member)).contains("belongs to another cluster", "new prefix");
+            assertThat(status(member).writing()).isFalse();
+        }
+
+        var next = volumes.iterator();
+        restartAll(files -> next.next());
+        long revision = work(10, cluster.leader());
+        assertThat(timelines()).hasSize(1);
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(problems(cluster.leader())).isEmpty();
+    }
+
+    /** The clusters begin this many milliseconds apart; -1: the first chunk of one arrives after that of the other. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50, -1})
+    void ofTwoClustersOnOneEmptyTargetOnlyOneContinues(int apart) {
+        start();
+        cluster.machines().forEach(cluster::kill);
+        cluster.target().objects().clear();
+        cluster.target().goAway("", Duration.ofSeconds(apart < 0 ? 0 : 10));
+        var first = run(cluster.alone(240));
+        pass(apart < 0 ? 3 : 0);
+        var late = new HashMap<>(cluster.target().objects());
+        cluster.target().objects().clear();
+        cluster.runFor(Duration.ofMillis(Math.max(0, apart)));
+        cluster.target().goAway("m240", Duration.ofSeconds(apart < 0 ? 5 : 0));
+        var second = run(cluster.alone(241));
+        pass(2);
+        cluster.target().objects().putAll(late);
+        work(40, first, second);
+
+        var loser = status(first).writing() ? second : first;
+        assertThat(problems(loser)).contains("belongs to another cluster");
+        var before = objects();
+        work(70, loser);
+        assertThat(objects()).isEqualTo(before);
+        work(2, first, second);
+        assertThat(objects()).hasSizeGreaterThan(before.size());
+    }
+
+    @Test
+    void newClusterBeginsOneTimelineAlthoughNoMemberSeesThatOfTheOthers() throws IOException {
+        start();
+        var written = new HashMap<String, byte[]>();
+        cluster.machines().forEach(machine -> cluster.target().goAway(machine.name(), Duration.ofHours(1)));
+        restartAll(files -> Map.of());
+        long revision = 0;
+        for (var machine : cluster.machines()) {
+            // Its objects arrive only when all three have decided.
+            cluster.target().objects().clear();
+            cluster.target().goAway(machine.name(), Duration.ZERO);
+            revision = work(25, cluster.leader());
+            cluster.target().goAway(machine.name(), Duration.ofHours(1));
+            assertThat(objects()).anyMatch(name -> name.contains("/log/"));
+            written.putAll(cluster.target().objects());
+        }
+        cluster.target().objects().putAll(written);
+        assertThat(timelines()).as("one timeline").singleElement().satisfies(only -> assertThat(only.problems())
+                .isEmpty());
+        assertThat(latest()).isEqualTo(revision);
+    }
+
+    @Test
+    void mutantWhoseMembersNameTheTimelineByThemselves() {
+        assertNoticed(
+                backups -> wrap(
+                        BackupFactory.class,
+                        backups,
+                        (name, given, open) -> wrap(
+                                Backup.class,
+                                (Backup) Objects.requireNonNull(open.with(given)),
+                                (method, arguments, call) -> method.equals("applied")
+                                                && arguments[0] instanceof Entry entry
+                                                && entry.index() <= 5
+                                        ? null
+                                        : call.with(arguments))),
+                this::newClusterBeginsOneTimelineAlthoughNoMemberSeesThatOfTheOthers,
+                "one timeline");
+    }
+
+    @Test
+    void forcedClusterBeginsItsTimelineAlsoAfterARestartWithoutTheFlag() throws IOException {
+        start();
+        work(2, cluster.leader());
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        cluster.target().goAway("", Duration.ofSeconds(20));
+        var forced = cluster.forced(cluster.machines().get(0));
+        run(forced);
+        cluster.kill(forced);
+        work(40, run(forced));
+        var timelines = timelines();
+        assertThat(timelines).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+        assertThat(forced.files().get(TIMELINE_FILE))
+                .extracting(Bytes::toStringUtf8)
+                .asString()
+                .contains(timelines.get(0).id(), timelines.get(1).id());
+    }
+
+    @Test
+    void memberWithoutItsFileProvesItsDescentByTheRemovalOfTheWriter() throws IOException {
+        start();
+        work(2, cluster.leader());
+        var follower = follower();
+        cluster.kill(follower);
+        follower.environment().disk().setContent(TIMELINE_FILE, null);
+        work(2, cluster.leader());
+        cluster.machines().forEach(cluster::kill);
+        work(10, run(cluster.forced(follower)));
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+    }
+
+    private Machine follower() {
+        var leader = cluster.machineOf(cluster.leader());
+        return cluster.machines().stream()
+                .filter(machine -> !machine.equals(leader))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    // ------------------------------------------------------------ drills
+
+    @Test
+    void drillBesideABusyClusterWritesNothingUntilThatIsGone() throws IOException {
+        start();
+        work(2, cluster.leader());
+        var machine = restored();
+        assertThat(machine.start()).isEmpty();
+        work(10, cluster.leader());
+        machine.hasNewMember();
+        var drill = machine.member().orElseThrow();
+        long revision = work(100, cluster.leader(), drill);
+        assertThat(timelines()).hasSize(1);
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(problems(drill)).contains("still writing the older timeline", "without --backup-to");
+        assertThat(problems(cluster.leader())).isEmpty();
+
+        cluster.machines().forEach(cluster::kill);
+        work(90, drill);
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.RESTORED);
+        assertThat(problems(drill)).isEmpty();
+    }
+
+    @Test
+    void drillBesideAnIdleClusterTouchesOnlyItsOwnTimelineAndYields() throws IOException {
+        start();
+        work(2, cluster.leader());
+        pass(70);
+        List.of("--backup-image-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s")
+                .forEach(cluster::setFlag);
+        var production = status(cluster.leader()).timeline();
+        var before = objects();
+        var machine = restored();
+        var drill = run(machine);
+        work(70, drill);
+        var own = status(drill).timeline();
+        assertThat(own).isNotEqualTo(production);
+        assertThat(objects()).containsAll(before);
+        assertThat(objects())
+                .as("the idle cluster has shown that it runs")
+                .anyMatch(name -> name.startsWith(production + "/log/") && !before.contains(name));
+        assertThat(problems(cluster.leader())).contains("restore drill", own, "--timeline " + production);
+
+        work(70, cluster.leader(), drill);
+        assertThat(problems(drill)).contains("still writing the older timeline " + production);
+        assertThat(status(drill).writing()).isFalse();
+        assertThat(cluster.members())
+                .allMatch(member -> status(member).timeline().equals(production));
+
+        cluster.kill(machine);
+        cluster.target().objects().keySet().removeIf(name -> name.contains(own));
+        long revision = work(10, cluster.leader());
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(problems(cluster.leader())).isEmpty();
+    }
+
+    // ------------------------------------------------------------ a target that hangs
+
+    private Member hangUpload() {
+        var leader = cluster.leader();
+        cluster.machineOf(leader).stallLoop("kvorum-backup-image", Duration.ofMinutes(3));
+        work(7, leader);
+        return leader;
+    }
+
+    @Test
+    void hangingUploadGivesWayBeforeTheQuotaIsReached() {
+        start(Mixture.backups().and(Scenario.QUOTA_BYTES, 1 << 20), "--backup-image-interval=5s");
+        // The view must hold enough pages to matter.
+        for (int round = 0; round < 4; round++) {
+            for (int i = 0; i < 30; i++) {
+                assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "k" + i, 18_000)))
+                        .as("writes continue")
+                        .isTrue();
+                long revision = cluster.leader().keys().store().revision();
+                cluster.succeeds(cluster.leader().propose(new CompactionRequest(revision, true), Caller.process()));
+                cluster.runFor(Duration.ofMillis(200));
+            }
+            if (round == 0) {
+                hangUpload();
+            }
+        }
+        assertThat(cluster.leader().maintenance().alarms(0))
+                .as("writes continue")
+                .isEmpty();
+        assertThat(problems(cluster.leader())).contains("grew towards its quota");
+    }
+
+    @Test
+    void mutantThatIgnoresTheQuota() {
+        Interception.Instead noQuota = (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof MemberStatus s
+                    ? new MemberStatus(
+                            s.memberId(),
+                            s.clusterId(),
+                            s.term(),
+                            s.leader(),
+                            s.learner(),
+                            s.committedIndex(),
+                            s.appliedIndex(),
+                            s.revision(),
+                            "",
+                            "",
+                            s.dbSizeBytes(),
+                            s.dbSizeInUseBytes(),
+                            -1,
+                            s.alarms())
+                    : result;
+        };
+        assertNoticed(
+                backups -> BackupMutations.source(backups, (method, arguments, call) -> {
+                    var result = call.with(arguments);
+                    return result instanceof Member member ? wrap(Member.class, member, noQuota) : result;
+                }),
+                this::hangingUploadGivesWayBeforeTheQuotaIsReached,
+                "writes continue");
+    }
+
+    @Test
+    void hangingUploadGivesWayToADefragmentation() {
+        start("--backup-image-interval=5s");
+        var leader = hangUpload();
+        var done = leader.maintenance().defragment(Caller.process());
+        pass(20);
+        assertThat(done).as("defragmented").isCompleted();
+        assertThat(problems(leader)).contains("a defragmentation waited");
+    }
+
+    @Test
+    void mutantThatIgnoresADefragmentation() {
+        assertNoticed(
+                backups -> BackupMutations.source(
+                        backups,
+                        (method, arguments, call) -> method.equals("isDefragmenting") ? false : call.with(arguments)),
+                this::hangingUploadGivesWayToADefragmentation,
+                "defragmented");
+    }
+
+    @Test
+    void hangingUploadIsReportedAndRetried() {
+        start("--backup-image-interval=5s");
+        var leader = hangUpload();
+        var last = status(leader).lastImage();
+        pass(65);
+        assertThat(problems(leader)).contains("no progress for a minute");
+        pass(140);
+        assertThat(problems(leader)).isEmpty();
+        assertThat(status(leader).lastImage()).isNotEqualTo(last);
+    }
+
+    // ------------------------------------------------------------ health
+
+    @Test
+    void idleMemberWhosePollHangsDoesNotClaimHealth() {
+        start();
+        pass(10);
+        var leader = cluster.leader();
+        cluster.machineOf(leader).stallLoop("kvorum-backup-log", Duration.ofMinutes(5));
+        pass(130);
+        assertThat(problems(leader)).contains("does not answer");
+    }
+
+    @Test
+    void memberDoesNotBackUpToItsOwnDiskWhenTheMountIsMissing() {
+        start("--backup-to=file:///mnt/backup");
+        var machine = cluster.machineOf(cluster.leader());
+        work(3, cluster.leader());
+        cluster.kill(machine);
+        var all = machine.files();
+        var unmounted = new HashMap<>(all);
+        unmounted.keySet().removeIf(path -> path.startsWith("/mnt"));
+        machine.setFiles(unmounted);
+        var member = run(machine);
+        work(30, member);
+        assertThat(machine.files().keySet()).as("own disk").noneMatch(path -> path.startsWith("/mnt"));
+        assertThat(problems(member)).contains("is missing in file:///mnt/backup", "Mount");
+
+        all.forEach((path, content) -> {
+            if (path.startsWith("/mnt")) {
+                machine.environment().disk().setContent(path, content.toByteArray());
+            }
+        });
+        work(20, member);
+        assertThat(problems(member)).isEmpty();
+    }
+
+    /** The doctor and an alert look for this. */
+    @Test
+    void membersWithoutASharedDirectoryAllWriteAndSeeDifferentSnapshots() {
+        start("--backup-to=file:///mnt/backup");
+        pass(60);
+        assertThat(cluster.members()).allMatch(member -> status(member).writing());
+        assertThat(cluster.members()).map(member -> status(member).lastImage()).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void newRecipientsGetASnapshotAtOnce() {
+        start();
+        cluster.setFlag("--backup-recipients=" + RECIPIENT);
+        var follower = follower();
+        cluster.kill(follower);
+        var member = run(follower);
+        pass(10);
+        assertThat(problems(member)).as("recipients").contains("other --backup-recipients");
+
+        restartAll(files -> files);
+        pass(20);
+        assertThat(objects()).filteredOn(name -> name.endsWith(".db.zst.age")).hasSize(1);
+        assertThat(cluster.members()).allMatch(each -> problems(each).isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/images/", "/log/"})
+    void lossOfTheNewestObjectOfAnIdleClusterIsReportedAndRepaired(String directory) throws IOException {
+        start();
+        var leader = cluster.leader();
+        long revision = work(3, leader);
+        cluster.machineOf(leader).stallLoop("kvorum-backup-image", Duration.ofSeconds(90));
+        pass(10);
+        var newest = objects().stream()
+                .filter(name -> name.contains(directory) && name.endsWith(".zst"))
+                .max(String::compareTo);
+        cluster.target().objects().remove(newest.orElseThrow());
+        pass(65);
+        assertThat(cluster.members()).allMatch(member -> problems(member).contains("a restore would fail"));
+        pass(30);
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(cluster.members()).allMatch(member -> problems(member).isEmpty());
+    }
+
+    // ------------------------------------------------------------ clocks
+
+    private void setClocks(Duration offset) {
+        cluster.machines().forEach(machine -> machine.environment().setWallClockOffset(offset));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1, 10_000})
+    void shortClockStepLeavesNoTrace(int hours) throws IOException {
+        start();
+        var clock = cluster.spare().environment().clock();
+        var revisions = new HashMap<Instant, Long>();
+        for (int second = 0; second < 12; second++) {
+            setClocks(Duration.ofHours(4 <= second && second < 8 ? hours : 0));
+            long revision = work(1, cluster.leader());
+            revisions.put(clock.instant().minusMillis(500), revision);
+        }
+        work(6, cluster.leader());
+        assertThat(timelines().get(0).images()).hasSize(1);
+        for (var each : revisions.entrySet()) {
+            var machine = cluster.spare();
+            try (var backup = machine.readBackup()) {
+                machine.restore(backup, backup.plan(new Moment.Time(each.getKey()), ""));
+            }
+            var file = Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE));
+            assertThat(new Database(file).state().revision()).isEqualTo(each.getValue());
+        }
+    }
+
+    @Test
+    void retentionDeletesNothingByAClockThatHasJumped() {
+        start("--backup-image-interval=10s", "--backup-retention-log=1h", "--backup-retention-age=1h");
+        work(60, cluster.leader());
+        var before = objects();
+        setClocks(Duration.ofDays(365));
+        work(120, cluster.leader());
+        assertThat(objects()).as("nothing is deleted").containsAll(before);
+        restartAll(files -> files);
+        work(30, cluster.leader());
+        setClocks(Duration.ZERO);
+        work(60, cluster.leader());
+        assertThat(objects()).as("nothing is deleted").containsAll(before);
+        pass(30);
+        var settled = objects();
+        pass(100);
+        assertThat(objects())
+                .as("snapshots of the future cause no further ones")
+                .isEqualTo(settled);
+    }
+
+    @Test
+    void mutantThatDeletesByEveryClock() {
+        assertNoticed(
+                BackupMutations::believesEveryClockStep,
+                this::retentionDeletesNothingByAClockThatHasJumped,
+                "nothing is deleted");
+    }
+
+    @Test
+    void mutantThatForgetsTheTargetOfItsTimeline() {
+        var starts = new int[1];
+        assertNoticed(
+                backups -> wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+                    // The same directory by another URL.
+                    var url = "file:///mnt/backup" + "/".repeat(++starts[0]);
+                    arguments[0] = ((MemberSettings) Objects.requireNonNull(arguments[0])).with(Setting.BACKUP_TO, url);
+                    return call.with(arguments);
+                }),
+                this::memberDoesNotBackUpToItsOwnDiskWhenTheMountIsMissing,
+                "own disk");
+    }
+
+    @Test
+    void mutantThatIgnoresNewRecipients() {
+        assertNoticed(
+                backups -> wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+                    arguments[0] = ((MemberSettings) Objects.requireNonNull(arguments[0]))
+                            .with(Setting.BACKUP_RECIPIENTS, List.of());
+                    return call.with(arguments);
+                }),
+                this::newRecipientsGetASnapshotAtOnce,
+                "recipients");
+    }
+}
