@@ -131,7 +131,6 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
         this.peers = new Peers(
                 identity.memberId(), membership, () -> consensus.view().leader(), Metrics.none());
         consensus.attach(this);
-        consensus.declineLeadership();
         peers.attach(listener.open(
                 options.transport(identity.memberId(), identity.clusterId()),
                 new RaftPeerHandler(
@@ -153,6 +152,8 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
 
     void start() {
         peers.connect(List.of());
+        // Any task of the Raft loop may apply entries, which needs the transport.
+        consensus.declineLeadership();
         consensus.start();
     }
 
