@@ -176,7 +176,10 @@ final class Machine {
 
     /** Makes the data directory from a moment of the continuous backup, with its revision. */
     Position restore(BackupRepository backup, BackupRepository.Plan plan) throws IOException {
-        return backup.restore(plan, settings(), 0, BackupRepository.Progress.NONE);
+        try (var database = backup.prepare(plan, settings().dataDirectory(), BackupRepository.Progress.NONE)) {
+            database.install(settings(), 0);
+            return database.position();
+        }
     }
 
     /** Sets flags for later starts of this machine, which override all others. */

@@ -183,6 +183,9 @@ final class Restores {
                 .flatMap(machine -> machine.member().stream())
                 .map(member -> member.diagnostics().backup())
                 .toList();
+        if (statuses.stream().anyMatch(status -> status.problems().toString().contains("needs --timeline"))) {
+            run.target.deleteOverlappingTimelines();
+        }
         return statuses.stream()
                         .anyMatch(
                                 status -> status.writing() && status.lastImage().isPresent())
@@ -203,8 +206,7 @@ final class Restores {
                     .diagnostics()
                     .backup()
                     .timeline();
-            // Among clusters, "latest" goes by their clocks.
-            var timeline = trueClocks ? backup.plan(latest, "").timeline() : own;
+            var timeline = backup.plan(latest, "").timeline();
             long revision = restore(machine, backup, latest, timeline);
             if (revision < least || !timeline.equals(own)) {
                 world.violation(

@@ -71,6 +71,7 @@ final class SimTarget {
 
     private long parentGrownNanos;
 
+    private boolean overlapped;
     private boolean faulty;
     private int generation;
 
@@ -104,6 +105,13 @@ final class SimTarget {
 
     void deleteGuestTimelines() {
         objects.keySet().removeIf(name -> guestTimelines.contains(timelineOf(name)));
+    }
+
+    /** Does what the operator is told to, if a late object of a lost cluster has made the histories overlap. */
+    void deleteOverlappingTimelines() {
+        if (overlapped) {
+            objects.keySet().removeIf(name -> writers.containsKey(timelineOf(name)) && !isWrittenNow(timelineOf(name)));
+        }
     }
 
     private static String timelineOf(String name) {
@@ -181,6 +189,7 @@ final class SimTarget {
     }
 
     private void change(String name, int by, byte @Nullable [] content) {
+        overlapped |= by != generation;
         var folder = name.substring(0, name.indexOf('/'));
         if (!folder.equals("timelines")) {
             var known = writers.computeIfAbsent(folder, any -> new HashSet<>());

@@ -322,7 +322,7 @@ final class World {
         return heir;
     }
 
-    /** Like {@link #restore}, from the continuous backup. The new cluster has the same ids as the lost one. */
+    /** Like {@link #restore}, from the continuous backup. The new cluster has the flags of the lost one. */
     private World restoreLastMoment() throws IOException {
         var plan = restores.last();
         if (plan.isEmpty() || !run.isClean()) {

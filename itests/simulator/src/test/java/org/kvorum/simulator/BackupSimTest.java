@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +142,81 @@ final class BackupSimTest {
     }
 
     @Test
+    void timeAfterTheEndOfAStoppedBackupIsRefused() throws IOException {
+        long saved = putAndWait("a");
+        cluster.target().goAway("", Duration.ofHours(1));
+        putAndWait("b");
+
+        var moment = new Moment.Time(now());
+        assertThatThrownBy(() -> restore(moment))
+                .hasMessageContainingAll("it ends before that", "is revision " + saved);
+    }
+
+    @Test
+    void clockStepThatLastsMakesTimesAmbiguousButNotIndexes() throws IOException {
+        putAndWait("before");
+        cluster.machines().forEach(machine -> machine.environment().setWallClockOffset(Duration.ofHours(1)));
+        pass(40);
+        putAndWait("ahead");
+        cluster.machines().forEach(machine -> machine.environment().setWallClockOffset(Duration.ZERO));
+        pass(40);
+        long wanted = putAndWait("corrected");
+        var moment = new Moment.Time(now());
+        pass(1);
+        putAndWait("accident");
+
+        var refusal = String.valueOf(catchThrowable(() -> restore(moment)));
+        assertThat(refusal).contains("occurs more than once");
+        assertThat(revisionOf(new Moment.Index(Long.parseLong(refusal.replaceAll(".*--to-index (.*)\\)", "$1")))))
+                .isEqualTo(wanted);
+    }
+
+    @Test
+    void planNamesThePositionThatIsRestored() throws IOException {
+        put("a");
+        long wanted = put("b");
+        cluster.runFor(Duration.ofMillis(5));
+        var moment = new Moment.Time(now());
+        cluster.runFor(Duration.ofMillis(5));
+        putAndWait("c");
+
+        var machine = cluster.spare();
+        try (var backup = machine.readBackup()) {
+            var plan = backup.plan(moment, "");
+            assertThat(plan.end().revision()).isEqualTo(wanted);
+            assertThat(machine.restore(backup, plan)).isEqualTo(plan.end());
+        }
+    }
+
+    @Test
+    void membersThatEachBeginATimelineLeaveOneHistory() throws IOException {
+
+        var objects = cluster.target().objects();
+        var written = new HashMap<String, byte[]>();
+        cluster.machines().forEach(machine -> cluster.target().goAway(machine.name(), Duration.ofHours(1)));
+        // Each finds the target emptied, and does not see the timeline of the other one.
+
+        for (var machine : cluster.machines().subList(0, 2)) {
+            objects.clear();
+            cluster.target().goAway(machine.name(), Duration.ZERO);
+            IntStream.range(0, 12).forEach(i -> putAndWait("k"));
+            cluster.target().goAway(machine.name(), Duration.ofHours(1));
+            written.putAll(objects);
+        }
+        objects.putAll(written);
+        cluster.target().setFaulty(false);
+        long revision = 0;
+        for (int i = 0; i < 40; i++) {
+            revision = putAndWait("k");
+        }
+
+        assertThat(timelines()).hasSize(2);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        assertThat(cluster.members())
+                .allMatch(member -> member.diagnostics().backup().problems().isEmpty());
+    }
+
+    @Test
     void nextLeaderWritesWhatTheLastOneHasNotAndKeepsItsTime() throws IOException {
         long first = put("first");
         cluster.runFor(Duration.ofMillis(5));
@@ -244,8 +321,8 @@ final class BackupSimTest {
                 .hasMessageContaining(kind)
                 .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
         assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
-        var advice = String.valueOf(catchThrowable(() -> restore(LATEST))).replaceAll(".*\\(--to (.*)\\)", "$1");
-        assertThat(revisionOf(new Moment.Time(Instant.parse(advice)))).isEqualTo(good);
+        var advice = String.valueOf(catchThrowable(() -> restore(LATEST))).replaceAll(".*--to-index (.*)\\)", "$1");
+        assertThat(revisionOf(new Moment.Index(Long.parseLong(advice)))).isEqualTo(good);
     }
 
     private BackupRepository.Proof verify() throws IOException {
@@ -305,7 +382,9 @@ final class BackupSimTest {
         var objects = cluster.target().objects();
         var all = Map.copyOf(objects);
         objects.keySet().removeIf(name -> name.startsWith("timelines/"));
-        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        assertThatThrownBy(() -> restore(LATEST))
+                .as("nothing shows which is the successor")
+                .hasMessageContaining("--timeline " + newest);
         objects.putAll(all);
         objects.keySet().removeIf(name -> name.startsWith(newest));
         assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("no usable image");

@@ -3,6 +3,7 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.kvorum.simulator.Interception.wrap;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -299,7 +301,76 @@ final class BackupWriterSimTest {
         cluster.machines().forEach(cluster::kill);
         work(90, drill);
         assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.RESTORED);
-        assertThat(problems(drill)).isEmpty();
+        assertThat(problems(drill)).contains("overlaps with that of this cluster");
+        assertThatThrownBy(this::latest, "a drill is not taken for the recovery")
+                .hasMessageContaining("histories that overlap");
+    }
+
+    @Test
+    void drillThatWroteLastIsNotRestoredByDefault() throws IOException {
+        start();
+        work(2, cluster.leader());
+        var production = status(cluster.leader()).timeline();
+        pass(70);
+        var time = new Moment.Time(cluster.spare().environment().clock().instant());
+        var machine = restored();
+        work(15, run(machine));
+        cluster.kill(machine);
+        cluster.machines().forEach(cluster::kill);
+
+        try (var backup = cluster.spare().readBackup()) {
+            for (var moment : List.of(new Moment.Latest(), time, new Moment.Revision(2))) {
+                assertThat(catchThrowable(() -> backup.plan(moment, "")))
+                        .as("the operator must choose")
+                        .hasMessageContaining("--timeline " + production);
+                assertThat(backup.plan(moment, production).timeline()).isEqualTo(production);
+            }
+        }
+    }
+
+    @Test
+    void mutantWhoseIdleClusterDoesNotShowThatItRuns() {
+        assertNoticed(
+                backups -> BackupMutations.source(backups, (method, arguments, call) -> {
+                    var result = call.with(arguments);
+                    return result instanceof Member member
+                            ? wrap(
+                                    Member.class,
+                                    member,
+                                    (name, given, inner) ->
+                                            name.equals("propose") ? new CompletableFuture<>() : inner.with(given))
+                            : result;
+                }),
+                this::drillThatWroteLastIsNotRestoredByDefault,
+                "the operator must choose");
+    }
+
+    @Test
+    void oldHostNeitherJoinsARestoredClusterNorExtendsItsOwnTimeline() throws IOException {
+        start();
+        work(2, cluster.leader());
+        long clusterId = cluster.leader().clusterId();
+        cluster.target().goAway("", Duration.ofSeconds(10));
+        long accident = work(5, cluster.leader());
+        cluster.machines().forEach(cluster::kill);
+        pass(10);
+        for (var machine : cluster.machines().subList(0, 2)) {
+            machine.setFiles(Map.of());
+            try (var backup = machine.readBackup()) {
+                machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+            }
+            assertThat(machine.start()).isEmpty();
+        }
+        pass(20);
+
+        assertThat(cluster.machines().get(2).start()).isEmpty();
+        pass(90);
+        assertThat(cluster.members().subList(0, 2)).allSatisfy(member -> {
+            assertThat(member.clusterId()).isNotEqualTo(clusterId);
+            assertThat(member.keys().store().revision()).isLessThan(accident);
+            assertThat(problems(member)).isEmpty();
+        });
+        assertThat(latest()).isLessThan(accident);
     }
 
     @Test

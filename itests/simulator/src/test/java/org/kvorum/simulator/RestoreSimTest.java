@@ -3,15 +3,22 @@ package org.kvorum.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.backup.Moment;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.Member;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.env.sim.PowerFailure;
 
 /** {@code --restore-if-empty}, after all three members have lost their disks. */
 final class RestoreSimTest {
@@ -25,12 +32,14 @@ final class RestoreSimTest {
     private final Machine first = cluster.machines().get(0);
     private final Machine second = cluster.machines().get(1);
     private final Machine third = cluster.machines().get(2);
+    private final List<Map<Path, Bytes>> volumes = new ArrayList<>();
     private long lastRevision;
 
     @BeforeEach
     void loseAllDisks() {
         assertThat(cluster.actions("restore-backup")).as("the target was empty").isZero();
         write("account");
+        cluster.machines().forEach(machine -> volumes.add(machine.files()));
         cluster.machines().forEach(this::wipe);
     }
 
@@ -49,7 +58,9 @@ final class RestoreSimTest {
     @Test
     void loneMemberBacksUpAndRestores() {
         cluster.setFlag("--initial-cluster=m1=" + World.peerUrl(1));
+        cluster.target().objects().clear();
         start(first);
+        write("account");
         write("later");
         wipe(first);
         start(first);
@@ -86,6 +97,73 @@ final class RestoreSimTest {
     }
 
     @Test
+    void backupOfAnotherClusterIsNotRestored() {
+        cluster.setFlag("--initial-cluster-token=staging");
+        start(first, second, third);
+
+        assertNobodyRuns();
+    }
+
+    @Test
+    void overlappingHistoriesAreNotRestored() {
+        var objects = cluster.target().objects();
+        Map.copyOf(objects)
+                .forEach((name, content) ->
+                        objects.put(name.replaceFirst("Z-\\p{XDigit}{16}", "Z-0000000000000001"), content));
+        start(first, second, third);
+
+        assertNobodyRuns();
+    }
+
+    @Test
+    void volumesThatArriveDuringTheRestoreWin() {
+        start(first, second, third);
+        cluster.await(() -> first.files().containsKey(Path.of("/data", OfflineTools.RESTORING)));
+        for (var machine : List.of(second, third)) {
+            cluster.kill(machine);
+            machine.setFiles(volumes.get(cluster.machines().indexOf(machine)));
+            start(machine);
+        }
+
+        cluster.await(() -> cluster.members().size() == 3);
+        assertThat(cluster.actions("restore-backup")).isZero();
+        assertThat(cluster.members()).allMatch(member -> member.keys().store().revision() <= lastRevision);
+        assertThat(first.files()).doesNotContainKey(Path.of("/data", OfflineTools.RESTORING));
+    }
+
+    /** At each change of the disk, the power fails during {@code kvorumutl restore}. */
+    @Test
+    void interruptedRestoreIsNeverTakenForAnEmptyDirectory() throws IOException {
+        List.of("--restore-if-empty=false", "--auto-repair=false").forEach(cluster::setFlag);
+        int refusals = 0;
+        boolean done = false;
+        for (int changes = 0; !done; changes++) {
+            var machine = cluster.alone(240);
+            machine.environment().disk().cutPowerAfter(changes);
+            try (var backup = machine.readBackup()) {
+                machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+                done = true;
+            } catch (PowerFailure | IOException e) {
+                assertThat(machine.environment().disk().isPowerOff()).isTrue();
+            }
+            machine.environment().crash();
+            boolean hasFiles = !machine.files().isEmpty();
+            var refusal = machine.start();
+            if (refusal.isPresent()) {
+                assertThat(refusal.get()).contains("unfinished restore");
+                refusals++;
+            } else if (hasFiles) {
+                machine.hasNewMember();
+                cluster.await(() -> machine.member().isPresent());
+                assertThat(machine.member().orElseThrow().keys().store().revision())
+                        .isEqualTo(lastRevision);
+            }
+            cluster.kill(machine);
+        }
+        assertThat(refusals).isGreaterThan(10);
+    }
+
+    @Test
     void membersWithoutTheFlagWaitAndJoin() {
         start(first);
         cluster.setFlag("--restore-if-empty=false");
@@ -105,9 +183,9 @@ final class RestoreSimTest {
     void restoredMemberThatIsEmptiedAgainMakesAnotherCluster() {
         start(first, second, third);
         long clusterId = cluster.leader().clusterId();
-        cluster.await(() -> cluster.machines().get(0).lastMembers().size() == 2);
-        wipe(first);
-        start(first);
+        cluster.await(() -> first.lastMembers().size() == 2);
+        cluster.machines().forEach(this::wipe);
+        start(first, second, third);
         awaitRestored("account");
         assertThat(cluster.leader().clusterId()).isNotEqualTo(clusterId);
     }

@@ -98,14 +98,13 @@ public final class MemberStart implements StartedMember {
             if (repair != null && known != null) {
                 recover(repair, known);
             } else if (repair != null) {
-                if (config.get(Setting.RESTORE_IF_EMPTY)) {
-                    LastBackup.discardUnfinished(parts, new ServerSettings(config));
-                }
+
                 runOrRecover(new Repairing(repair, new Recovered.Restart()));
             } else if (hasLog()) {
                 refuseIfFound();
                 run(config, null);
             } else {
+                LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
                 failStartWith(discover().thenAccept(founded -> run(founded, null)));
             }
         } catch (RuntimeException | Error e) {
@@ -188,6 +187,7 @@ public final class MemberStart implements StartedMember {
     }
 
     private void runOrRecover(Repairing how) {
+        LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
         try {
             refuseIfFound();
             // The recovery has run the discovery before it lets a member found a cluster.

@@ -191,9 +191,8 @@ final class Recovery {
         } else if (step instanceof Step.Restore restore) {
             tell(State.EMPTY, "restoring the backup");
             selfRestore
-                    .restore(restore.founders())
-                    .ifPresentOrElse(
-                            reason -> waitFor(State.EMPTY, reason), () -> recovered.complete(new Recovered.Restart()));
+                    .restore(restore.founders(), () -> recovered.complete(new Recovered.Restart()))
+                    .ifPresent(reason -> waitFor(State.EMPTY, reason));
         } else if (step instanceof Step.Claim) {
             tell(State.REPAIRING, "beginning the repair");
         } else if (step instanceof Step.Compare compare) {

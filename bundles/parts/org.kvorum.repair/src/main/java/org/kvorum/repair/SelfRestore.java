@@ -59,14 +59,20 @@ final class SelfRestore {
         });
     }
 
-    /** Restores the backup; returns the reason to wait, if that has failed. */
-    Optional<String> restore(InitialCluster founders) {
-        return attempt("cannot restore the backup", () -> {
-            LOG.warn("all founders are empty; restoring the cluster from its backup");
-            var position = member.restoreBackup(founders, new LoggedProgress());
-            context.journal()
-                    .record("restore-backup", "restored " + position.text() + ", because all founders were empty");
-        });
+    /**
+     * Takes the next step of the restore; returns the reason to wait, if that has failed.
+     *
+     * @param done called after the last step
+     */
+    Optional<String> restore(InitialCluster founders, Runnable done) {
+        return attempt("cannot restore the backup", () -> member.restoreBackup(founders, new LoggedProgress())
+                .ifPresent(position -> {
+                    context.journal()
+                            .record(
+                                    "restore-backup",
+                                    "restored " + position.text() + ", because all founders were empty");
+                    done.run();
+                }));
     }
 
     private Optional<String> attempt(String failure, Action action) {

@@ -10,7 +10,7 @@ import org.kvorum.cli.flags.Flag;
 final class BackupFlags {
     static final Flag FROM = Flag.text("from", "", "the backup, as in --backup-to of its members")
             .taking("TARGET");
-    static final Flag TIMELINE = Flag.text("timeline", "", "a timeline of 'backup list' (default: the newest)")
+    static final Flag TIMELINE = Flag.text("timeline", "", "a timeline of 'backup list' (needed if histories overlap)")
             .taking("ID");
     static final Flag IDENTITY_FILE = Flag.text("identity-file", "", "private keys of age, for an encrypted backup")
             .taking("FILE");

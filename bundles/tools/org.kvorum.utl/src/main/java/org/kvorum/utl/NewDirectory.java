@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.cli.text.GoQuote;
 
 /** The data directory of a restore. Unless it is kept, all folders that did not exist before are deleted again. */
@@ -36,7 +37,7 @@ final class NewDirectory implements Closeable {
             }
             made.add(Path.of(log));
         }
-        made.add(Files.exists(directory) ? memberFolder() : directory);
+        made.addAll(Files.exists(directory) ? List.of(memberFolder(), database()) : List.of(directory));
         Files.createDirectories(
                 memberFolder(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
@@ -56,7 +57,7 @@ final class NewDirectory implements Closeable {
 
     /** Returns the place for the database until it is restored. */
     Path database() {
-        return memberFolder().resolve("db.part");
+        return directory.resolve(OfflineTools.RESTORING);
     }
 
     void keep() {

@@ -2,12 +2,13 @@
 package org.kvorum.utl;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Plan;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
@@ -20,6 +21,7 @@ import org.kvorum.cli.command.Command;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
+import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 import org.kvorum.text.Moments;
 
@@ -38,6 +40,7 @@ final class RestoreVerb {
                                 that watchers notice. --bump-revision 0 keeps the revision and the history instead.
 
                                 All members of a cluster need the same state: the command prints the flags for the others.
+                                The new cluster has a cluster ID of its own, so it refuses members of the old one.
                                 """)
                         .examples("""
                                 kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1
@@ -49,9 +52,10 @@ final class RestoreVerb {
                         Flag.flag("latest", "the last moment that was backed up"),
                         Flag.text("to", "", "the moment at this time").taking("TIME"),
                         Flag.number("to-revision", 0, "the moment at which this revision was made"),
+                        Flag.number("to-index", 0, "the moment after this entry of the Raft log"),
                         BackupFlags.TIMELINE,
                         BackupFlags.IDENTITY_FILE,
-                        Flag.flag("dry-run", "only show what would be restored"),
+                        Flag.flag("dry-run", "only show what would be restored, and test the key"),
                         Flag.of(
                                 "bump-revision",
                                 Kind.COUNT,
@@ -63,7 +67,8 @@ final class RestoreVerb {
     private static int run(Call call, Tools tools) throws IOException {
         var flags = call.values();
         var target = BackupFlags.targetAnd(call).get(0);
-        var moment = moment(flags, call.execution().host().now());
+        var now = call.execution().host().now();
+        var moment = moment(flags, now);
         boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
         if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
             throw CommandFailure.badArguments("the past is marked as compacted unless --bump-revision is 0");
@@ -72,17 +77,21 @@ final class RestoreVerb {
         tools.maintenance().requireRestorable(member);
         try (var backup = tools.backup(target)) {
             var plan = backup.plan(moment, flags.text("timeline"));
-            long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : defaultBump(plan);
-            describe(plan, bump).forEach(call.output()::line);
+            long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : plan.defaultBump();
+            describe(plan, bump, now).forEach(call.output()::line);
             if (flags.is("dry-run")) {
                 call.output().line("Dry run: nothing was written.").flush();
                 return 0;
             }
             call.output().flush();
             Position reached;
-            try (var progress = new ProgressBar(call)) {
-                reached = backup.restore(plan, member, bump, progress);
+            List<String> alarms;
+            try (var progress = new ProgressBar(call);
+                    var database = backup.prepare(plan, member.dataDirectory(), progress)) {
+                reached = database.position();
+                alarms = database.install(member, bump);
             }
+            alarms.forEach(alarm -> call.output().line("Dropped the alarm " + alarm + "."));
             conclude(plan, reached, bump, member).forEach(call.output()::line);
         }
         call.output().flush();
@@ -90,45 +99,60 @@ final class RestoreVerb {
     }
 
     private static Moment moment(Values flags, Instant now) {
-        long given = Stream.of(flags.is("latest"), flags.isGiven("to"), flags.isGiven("to-revision"))
+        long given = Stream.of(
+                        flags.is("latest"),
+                        flags.isGiven("to"),
+                        flags.isGiven("to-revision"),
+                        flags.isGiven("to-index"))
                 .filter(Boolean::booleanValue)
                 .count();
         if (given != 1) {
-            throw CommandFailure.badArguments("name the moment with one of --latest, --to and --to-revision");
+            throw CommandFailure.badArguments(
+                    "name the moment with one of --latest, --to, --to-revision and --to-index");
         }
         if (flags.isGiven("to")) {
-            try {
-                return new Moment.Time(Moments.parse(flags.text("to"), now, ZoneId.systemDefault()));
-            } catch (IllegalArgumentException e) {
-                throw CommandFailure.badArguments("--to: " + e.getMessage());
+            return new Moment.Time(time(flags.text("to"), now));
+        }
+        if (flags.is("latest")) {
+            return new Moment.Latest();
+        }
+        var flag = flags.isGiven("to-index") ? "to-index" : "to-revision";
+        if (flags.number(flag) < 1) {
+            throw CommandFailure.badArguments("--" + flag + " must be at least 1");
+        }
+        return flags.isGiven("to-index")
+                ? new Moment.Index(flags.number(flag))
+                : new Moment.Revision(flags.number(flag));
+    }
+
+    private static Instant time(String text, Instant now) {
+        try {
+            var time = Moments.parse(text, now, ZoneId.systemDefault());
+            if (time.isAfter(now)) {
+                throw new IllegalArgumentException(time + " is in the future; check the time zone, or use --latest");
             }
+            return time;
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.badArguments("--to: " + e.getMessage());
         }
-        if (flags.isGiven("to-revision") && flags.number("to-revision") < 1) {
-            throw CommandFailure.badArguments("--to-revision must be at least 1");
-        }
-        return flags.is("latest") ? new Moment.Latest() : new Moment.Revision(flags.number("to-revision"));
     }
 
-    /** Returns an amount that leads at least the margin above all revisions that clients may have seen. */
-    static long defaultBump(Plan plan) {
-        long lowest = plan.moment() instanceof Moment.Revision wanted
-                ? wanted.revision()
-                : plan.image().at().revision();
-        return Math.max(0, plan.lastRevision() - lowest) + BackupRepository.REVISION_MARGIN;
-    }
-
-    private static List<String> describe(Plan plan, long bump) {
+    private static List<String> describe(Plan plan, long bump, Instant now) {
+        var age = Duration.between(plan.end().time(), now).truncatedTo(ChronoUnit.SECONDS);
         var lines = new ArrayList<String>();
-        lines.add("Timeline:  " + plan.timeline());
-        lines.add("Image:     " + plan.image().at().text());
-        lines.add("Log:       " + plan.chunks() + " chunks, which end with "
-                + plan.end().text());
+        lines.add("Timeline:  " + plan.timeline() + ", of the cluster " + Long.toHexString(plan.clusterId()));
+        lines.add(
+                "Target:    " + plan.end().text() + " (log index " + plan.end().index() + ")");
+        lines.add("Age:       its last write "
+                + (age.isNegative() ? "is in the future; check the clocks" : "was " + GoDuration.format(age) + " ago"));
+        lines.add("Image:     " + plan.image().at().text() + ", and " + plan.chunks() + " chunks of the log");
+
         lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
         lines.add("Revisions: "
                 + (bump == 0
                         ? "unchanged, with their history"
                         : "raised by " + bump + "; the past is marked as compacted"));
-        plan.notes().forEach(note -> lines.add("Note: " + note));
+
         return lines;
     }
 
@@ -146,13 +170,12 @@ final class RestoreVerb {
         if (members == 1) {
             lines.add("Next: start the member on this data directory.");
         } else {
-            var moment = plan.moment() instanceof Moment.Revision wanted
-                    ? "--to-revision " + wanted.revision()
-                    : "--to " + reached.time();
+
             lines.add(
                     "Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
-            lines.add("  --timeline " + plan.timeline() + " " + moment + " --bump-revision " + bump);
-            lines.add("Each must print the same log index. Then start them all.");
+            lines.add(
+                    "  --timeline " + plan.timeline() + " --to-index " + reached.index() + " --bump-revision " + bump);
+            lines.add("Then start them all. A member with another state gets another cluster ID, and is refused.");
         }
         return lines;
     }

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.embed.KvorumServer;
 
 class RestoreTest {
@@ -47,7 +50,7 @@ class RestoreTest {
         var data = folder.resolve("new");
 
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data, "--dry-run"))
-                .contains("Dry run");
+                .contains("Target:    revision 3 at ", "its last write was ", "Dry run");
         assertThat(data).doesNotExist();
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data))
                 .contains("Restored revision 3 at ", "Next: start the member");
@@ -58,6 +61,46 @@ class RestoreTest {
         }
         assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data))
                 .contains("has data already");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xodus", "memory"})
+    void memberUsesItsConfiguredEngineAndNoOldAlarm(String engine) throws InterruptedException {
+        var config =
+                Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+        try (var server = KvorumServer.start(config)) {
+            awaitListed("image: ");
+            Members.put(server, "key", "1");
+            server.member()
+                    .propose(new AlarmRequest(AlarmRequest.ACTIVATE, 7, AlarmRequest.NOSPACE), Caller.process())
+                    .join();
+        }
+        var data = folder.resolve("new");
+
+        assertThat(succeeds("restore", target(), "--latest", "--data-dir", data))
+                .contains("Dropped the alarm NOSPACE of member 7.");
+        for (var value : List.of("1", "2")) {
+            try (var server = KvorumServer.start(Members.in(data).flag("storage-engine", engine))) {
+                assertThat(Members.get(server, "key")).isEqualTo(value);
+                Members.put(server, "key", "2");
+            }
+            assertThat(data.resolve("member/kvorum/engine")).hasContent(engine);
+            assertThat(data.resolve("member/snap/db")).doesNotExist();
+        }
+    }
+
+    @Test
+    void dryRunTestsTheKey() throws InterruptedException {
+        var config = Members.in(folder.resolve("old"))
+                .flag("backup-to", target())
+                .flag("backup-recipients", "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p");
+        try (var server = KvorumServer.start(config)) {
+            Members.put(server, "key", "1");
+            awaitListed("image: ");
+        }
+
+        assertThat(fails(1, "restore", target(), "--latest", "--dry-run", "--data-dir", folder.resolve("new")))
+                .contains("is encrypted");
     }
 
     @Test
@@ -84,6 +127,7 @@ class RestoreTest {
 
         var second = new ArrayList<Object>(both);
         printed.forEach(line -> second.addAll(List.of(line.strip().split(" "))));
+        assertThat(second).contains("--timeline", "--to-index");
         second.addAll(List.of("--name=b", "--initial-advertise-peer-urls=http://localhost:2"));
         second.add("--data-dir=" + folder.resolve("b"));
         succeeds(second.toArray());
@@ -119,6 +163,7 @@ class RestoreTest {
                 "restore t --latest --to 1m | name the moment",
                 "restore t --to noon | neither a time",
                 "restore t --to-revision 0 | at least 1",
+                "restore t --to 2999-01-01T00:00:00Z | is in the future",
                 "restore t --latest --mark-compacted=false | unless --bump-revision is 0",
                 "backup exclude --from t | IMAGE is missing",
                 "backup list --from t other | unexpected argument"

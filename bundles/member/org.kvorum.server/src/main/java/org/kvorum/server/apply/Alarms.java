@@ -44,10 +44,20 @@ public final class Alarms {
     }
 
     private void show(AlarmRequest alarm, int value) {
-        shown.set(
-                value,
-                Long.toHexString(alarm.memberId()),
-                alarm.alarm() == AlarmRequest.CORRUPT ? "CORRUPT" : "NOSPACE");
+        shown.set(value, Long.toHexString(alarm.memberId()), kind(alarm));
+    }
+
+    private static String kind(AlarmRequest alarm) {
+        return alarm.alarm() == AlarmRequest.CORRUPT ? "CORRUPT" : "NOSPACE";
+    }
+
+    /** Deactivates all alarms, and returns their descriptions. Only for a database that no member runs on. */
+    public List<String> dropAll() {
+        var dropped = active;
+        dropped.forEach(this::deactivate);
+        return dropped.stream()
+                .map(alarm -> kind(alarm) + " of member " + Long.toHexString(alarm.memberId()))
+                .toList();
     }
 
     private static List<AlarmRequest> read(Backend backend) {

@@ -4,10 +4,14 @@ package org.kvorum.server.offline;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
@@ -15,6 +19,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterVersionSet;
@@ -22,6 +27,7 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Founding;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.server.apply.Alarms;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Identity;
 import org.kvorum.server.start.InitialMembers;
@@ -29,7 +35,7 @@ import org.kvorum.server.start.Parts;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 
-/** Makes the data directory of a founder from a database, with the same files as etcdutl. */
+/** Makes the data directory of a founder from a database, as etcdutl does. */
 final class NewMember {
     private final Parts parts;
     private final Disk disk;
@@ -59,15 +65,53 @@ final class NewMember {
         }
     }
 
-    /** The log gets its name last: with it, but without its snapshot, a leader would send new members no data. */
-    void restore(Path database, long bumpRevision, List<MemberInfo> vacancies) throws IOException {
+    /**
+     * What a restore from the continuous backup does differently from etcdutl.
+     *
+     * @param timeline the content of {@link BackupRepository#TIMELINE_FILE}
+     * @param vacancies the members that the cluster waits for
+     */
+    record NewHistory(long clusterId, String timeline, List<MemberInfo> vacancies) {}
+
+    InitialCluster cluster() {
+        return cluster;
+    }
+
+    /**
+     * The log gets its name last: with it, but without its snapshot, a leader would send new members no data.
+     *
+     * @param history {@code null} for the IDs and the state that etcdutl gives
+     * @return the alarms that were dropped
+     */
+    List<String> restore(Path database, long bumpRevision, @Nullable NewHistory history) throws IOException {
         var changes = cluster.members().stream()
                 .map(parts.memberships()::bootstrapChange)
                 .toList();
         var founding = Founding.of(changes);
-        var snapshot = rewrite(database, changes, vacancies, founding.hardState(), bumpRevision);
+        var dropped = new ArrayList<String>();
+        Snapshot snapshot;
+        try (var backend = Replay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
+            if (history != null) {
+                dropped.addAll(new Alarms(backend, Metrics.none()).dropAll());
+            }
+            snapshot = rewrite(
+                    backend,
+                    changes,
+                    history == null ? List.of() : history.vacancies,
+                    founding.hardState(),
+                    bumpRevision);
+        } catch (StorageException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
         Offline.sync(disk, database);
-        writeLog(founding, snapshot);
+        writeLog(founding, snapshot, history == null ? cluster.clusterId() : history.clusterId);
+        disk.createDirectories(options.ownDirectory());
+        SmallFiles.replace(disk, new EngineRecord(disk, options.ownDirectory()).restoredMark(), "");
+        if (history != null) {
+            SmallFiles.replace(disk, options.ownDirectory().resolve(BackupRepository.TIMELINE_FILE), history.timeline);
+        }
+        disk.syncDirectory(options.ownDirectory());
+
         disk.rename(database, EngineStores.databaseOfEtcd(options.ownDirectory()));
         syncWithParents(options.snapDirectory());
         var log = options.wal().walDirectory();
@@ -79,39 +123,39 @@ final class NewMember {
         disk.syncDirectory(log);
         EngineStores.deleteWhole(disk, making);
         disk.syncDirectory(log);
+        return dropped;
     }
 
     /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
     private Snapshot rewrite(
-            Path database, List<ConfChange> founders, List<MemberInfo> vacancies, HardState start, long bumpRevision)
-            throws IOException {
-        try (var backend = Replay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
-            try (var view = backend.view()) {
-                deleteAll(backend, view, Bucket.MEMBERS);
-                deleteAll(backend, view, Bucket.MEMBERS_REMOVED);
-            }
-            var storageVersion = backend.get(Bucket.META, StorageVersions.KEY);
-            var membership = parts.memberships().open(backend, 0);
-            founders.forEach(membership::apply);
-            var legacyStore = legacyStoreWithoutVersion(membership);
-            // The membership has derived it from the cluster version, but it may have been migrated.
-            if (storageVersion == null) {
-                backend.delete(Bucket.META, StorageVersions.KEY);
-            } else {
-                backend.put(Bucket.META, StorageVersions.KEY, storageVersion.compact());
-            }
-            for (var awaited : vacancies) {
-                membership.apply(parts.memberships().bootstrapChange(awaited));
-                membership.apply(parts.memberships().vacancy(awaited.id()));
-            }
-            if (bumpRevision != 0) {
-                parts.stores().bumpRevision(backend, bumpRevision);
-            }
-            backend.applied(start.commit(), start.term());
-            return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);
-        } catch (StorageException | IllegalArgumentException e) {
-            throw new IOException(e.getMessage(), e);
+            Backend backend,
+            List<ConfChange> founders,
+            List<MemberInfo> vacancies,
+            HardState start,
+            long bumpRevision) {
+        try (var view = backend.view()) {
+            deleteAll(backend, view, Bucket.MEMBERS);
+            deleteAll(backend, view, Bucket.MEMBERS_REMOVED);
         }
+        var storageVersion = backend.get(Bucket.META, StorageVersions.KEY);
+        var membership = parts.memberships().open(backend, 0);
+        founders.forEach(membership::apply);
+        var legacyStore = legacyStoreWithoutVersion(membership);
+        // The membership has derived it from the cluster version, but it may have been migrated.
+        if (storageVersion == null) {
+            backend.delete(Bucket.META, StorageVersions.KEY);
+        } else {
+            backend.put(Bucket.META, StorageVersions.KEY, storageVersion.compact());
+        }
+        for (var awaited : vacancies) {
+            membership.apply(parts.memberships().bootstrapChange(awaited));
+            membership.apply(parts.memberships().vacancy(awaited.id()));
+        }
+        if (bumpRevision != 0) {
+            parts.stores().bumpRevision(backend, bumpRevision);
+        }
+        backend.applied(start.commit(), start.term());
+        return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);
     }
 
     /** etcdutl writes no cluster version there: etcd 3.5 would read it, and refuse that of a newer cluster. */
@@ -134,7 +178,7 @@ final class NewMember {
         }
     }
 
-    private void writeLog(Founding founding, Snapshot snapshot) throws IOException {
+    private void writeLog(Founding founding, Snapshot snapshot, long clusterId) throws IOException {
         for (var name : disk.list(making)) {
             disk.delete(making.resolve(name));
         }
@@ -143,7 +187,7 @@ final class NewMember {
                 .filter(member -> member.name().equals(options.name()))
                 .findFirst()
                 .orElseThrow();
-        var identity = new Identity(own.id(), cluster.clusterId()).encode();
+        var identity = new Identity(own.id(), clusterId).encode();
         var place =
                 new WalOptions(making, options.snapDirectory(), options.wal().segmentBytes(), 0, 0, true);
         try (var wal = parts.wals().create(disk, place, identity, founding.entries(), founding.hardState())) {

@@ -4,10 +4,12 @@ package org.kvorum.server.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget.Share;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Store;
@@ -16,12 +18,13 @@ import org.kvorum.server.start.Parts;
 /**
  * The tools for files of members that do not run, made of the parts of a running one.
  *
- * @param vacancies members that a restored cluster waits for; with {@code --auto-repair}, they join by themselves
+ * @param founders for {@code --restore-if-empty}: the cluster that a lone restored member waits for; otherwise
+ *     {@code null}
  */
-public record Offline(Parts parts, List<MemberInfo> vacancies) implements OfflineTools {
-    /** Creates the tools that restore clusters without vacancies. */
+public record Offline(Parts parts, @Nullable InitialCluster founders) implements OfflineTools {
+    /** Creates the tools that restore each member of a cluster on its own. */
     public Offline(Parts parts) {
-        this(parts, List.of());
+        this(parts, null);
     }
 
     @Override
@@ -37,7 +40,23 @@ public record Offline(Parts parts, List<MemberInfo> vacancies) implements Offlin
 
     @Override
     public void restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
-        new NewMember(parts, member).restore(database, bumpRevision, vacancies);
+        new NewMember(parts, member).restore(database, bumpRevision, null);
+    }
+
+    @Override
+    public List<String> restoreAsNewHistory(
+            Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException {
+        var restored = new NewMember(parts, member);
+        // A lone member that is emptied again restores the same state, but must not meet its earlier learners.
+        var history = founders == null
+                ? new NewMember.NewHistory(restored.cluster().newClusterId(salt), timeline, List.of())
+                : new NewMember.NewHistory(
+                        founders.newClusterId(parts.environment().random().nextLong()),
+                        timeline,
+                        founders.members().stream()
+                                .filter(founder -> !founder.name().equals(member.get(Setting.NAME)))
+                                .toList());
+        return restored.restore(database, bumpRevision, history);
     }
 
     /** Opens a database with a small cache, which fits beside those of a running member. */

@@ -3,29 +3,50 @@ package org.kvorum.server.offline;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Parts;
+import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 
-/** The files of a restore that a crash has interrupted. No member has ever run on them. All methods block. */
+/** The files of a restore that runs, or was interrupted. No member has ever run on them. All methods block. */
 public record UnfinishedRestore(Parts parts, ServerSettings options) {
-    /** Returns the folder in which a restore writes the log. It is the sign of an unfinished restore. */
+    /** Returns the directory in which a restore writes the WAL. It exists before the database gets its final name. */
     Path folder() {
         return options.wal().walDirectory().resolve("restore.tmp");
     }
 
-    public boolean exists() throws IOException {
-        return parts.environment().disk().exists(folder());
+    private Path database() {
+        return options.dataDirectory().resolve(OfflineTools.RESTORING);
     }
 
-    /** Deletes the files, the sign last. If the log has its name already, the restore is whole, and stays. */
+    /** Returns whether a restore has begun, and the WAL does not have its final name yet. */
+    public boolean exists() throws IOException {
+        var disk = parts.environment().disk();
+        return (disk.exists(database()) || disk.exists(folder()))
+                && !parts.wals().exists(disk, options.wal());
+    }
+
+    /**
+     * Deletes the files, and last those that mark the restore as unfinished. Does nothing unless it {@link #exists}.
+     */
     public void discard() throws IOException {
         var disk = parts.environment().disk();
-        if (!parts.wals().exists(disk, options.wal())) {
+        if (!exists()) {
+            return;
+        }
+        if (disk.exists(folder())) {
+            disk.delete(options.ownDirectory().resolve(BackupRepository.TIMELINE_FILE));
+            disk.delete(new EngineRecord(disk, options.ownDirectory()).restoredMark());
+            disk.syncDirectory(options.ownDirectory());
             EngineStores.deleteWhole(disk, options.snapDirectory());
             disk.syncDirectory(options.memberDirectory());
+
+            EngineStores.deleteWhole(disk, folder());
+            disk.syncDirectory(options.wal().walDirectory());
         }
-        EngineStores.deleteWhole(disk, folder());
-        disk.syncDirectory(options.wal().walDirectory());
+        disk.delete(database());
+        disk.syncDirectory(options.dataDirectory());
     }
 }

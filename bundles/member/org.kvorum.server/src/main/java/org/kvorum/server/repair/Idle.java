@@ -287,7 +287,9 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     @Override
     public boolean hasChanged() throws IOException {
         // The volume may have been mounted before this object was created.
-        return (damage == null && hasLog()) || !files.inventory(voter == null).equals(inventory);
+        return (damage == null && hasLog())
+                || backup.findsAnotherRestore()
+                || !files.inventory(voter == null).equals(inventory);
     }
 
     @Override
@@ -466,13 +468,17 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
 
     /** Changes the files, unless something else has changed them. After a failure, {@link #hasChanged} may hold. */
     private Path change(DamagedFiles.Change<Path> change) throws IOException {
-        if (hasChanged()) {
-            throw new IOException(options.dataDirectory() + " has changed");
-        }
+        requireUnchanged();
         stopVoting();
         var folder = files.locked(change);
         inventory = files.inventory(true);
         return folder;
+    }
+
+    private void requireUnchanged() throws IOException {
+        if (hasChanged()) {
+            throw new IOException(options.dataDirectory() + " has changed");
+        }
     }
 
     @Override
@@ -481,8 +487,9 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     }
 
     @Override
-    public Position restoreBackup(InitialCluster founders, BackupRepository.Progress progress) throws IOException {
-        return backup.restore(founders, progress);
+    public Optional<Position> restoreBackup(InitialCluster founders, BackupRepository.Progress progress)
+            throws IOException {
+        return backup.restore(founders, progress, this::requireUnchanged);
     }
 
     /** Ends long work on the loop, so that the loop can be closed. Any thread. */
@@ -494,5 +501,10 @@ public final class Idle implements IdleMember, IdleHandler, AutoCloseable {
     public void close() {
         closePort();
         client.close();
+        try {
+            backup.discardPending();
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to delete a restored database that is not needed");
+        }
     }
 }

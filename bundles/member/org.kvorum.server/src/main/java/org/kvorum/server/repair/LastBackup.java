@@ -2,7 +2,7 @@
 package org.kvorum.server.repair;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupFactory;
@@ -10,7 +10,6 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
@@ -32,6 +31,13 @@ public final class LastBackup {
     private final DamagedFiles files;
     private volatile boolean cancelled;
     private volatile @Nullable BackupRepository open;
+    private @Nullable Pending pending;
+
+    private record Pending(String timeline, BackupRepository.Prepared database) {}
+
+    interface Precondition {
+        void require() throws IOException;
+    }
 
     LastBackup(Parts parts, ServerSettings options) {
         this.parts = parts;
@@ -40,45 +46,96 @@ public final class LastBackup {
     }
 
     /**
-     * Deletes the files of a restore that a crash has interrupted. They would look like a store that has lost its log.
+     * Lets a member start only if its data directory has no unfinished restore. With {@code --restore-if-empty}, it
+     * deletes those files.
      *
-     * @throws StartException if that fails
+     * @throws StartException if they stay
      */
-    public static void discardUnfinished(Parts parts, ServerSettings options) {
+    public static void requireNoneUnfinished(Parts parts, ServerSettings options) {
         var unfinished = new UnfinishedRestore(parts, options);
         try {
-            if (unfinished.exists()) {
-                new DamagedFiles(parts.environment(), options).locked(() -> {
-                    unfinished.discard();
-                    return true;
-                });
+            if (!unfinished.exists()) {
+                return;
             }
+            if (!options.get(Setting.RESTORE_IF_EMPTY)) {
+                throw new StartException("data directory " + options.dataDirectory() + " has an unfinished restore;"
+                        + " wait until kvorumutl has finished, or empty the directory and restore again");
+            }
+            new DamagedFiles(parts.environment(), options).locked(() -> {
+                unfinished.discard();
+                return true;
+            });
         } catch (IOException e) {
-            throw new StartException("cannot delete the files of an interrupted restore: " + FileFailure.text(e), e);
+            throw new StartException(
+                    "cannot open --data-dir " + options.dataDirectory() + ": " + FileFailure.text(e), e);
         }
     }
 
     /** See {@link org.kvorum.api.repair.IdleMember#hasBackup}. */
     boolean exists() throws IOException {
-        try (var repository = read(List.of())) {
+        try (var repository = read(null)) {
             return !repository.timelines().isEmpty();
         }
     }
 
+    /** Returns whether the data directory has an unfinished restore that is not this one. */
+    boolean findsAnotherRestore() throws IOException {
+        return pending == null && new UnfinishedRestore(parts, options).exists();
+    }
+
     /** See {@link org.kvorum.api.repair.IdleMember#restoreBackup}. */
-    Position restore(InitialCluster founders, BackupRepository.Progress progress) throws IOException {
-        var others = founders.members().stream()
-                .filter(founder -> !founder.name().equals(options.name()))
-                .toList();
-        try (var repository = read(others)) {
+    Optional<Position> restore(InitialCluster founders, BackupRepository.Progress progress, Precondition unchanged)
+            throws IOException {
+        try (var repository = read(founders)) {
             var plan = repository.plan(new Moment.Latest(), "");
-            plan.notes().forEach(note -> LOG.atWarn().addKeyValue("note", note).log("restoring the latest backup"));
-            long bump = plan.lastRevision() - plan.end().revision() + BackupRepository.REVISION_MARGIN;
+            if (!founders.describes(plan.clusterId())
+                    && founders.members().stream()
+                            .noneMatch(founder -> plan.writers().contains(founder.id()))) {
+                throw new IOException("its timeline " + plan.timeline() + " belongs to the cluster "
+                        + Long.toHexString(plan.clusterId())
+                        + ", which --initial-cluster and --initial-cluster-token do not"
+                        + " describe. Correct --backup-to, or restore it with kvorumutl restore");
+            }
+            var ready = pending;
+            if (ready == null
+                    || !ready.timeline.equals(plan.timeline())
+                    || ready.database.position().index() != plan.end().index()) {
+                discardPending();
+                LOG.atWarn()
+                        .addKeyValue("timeline", plan.timeline())
+                        .addKeyValue("position", plan.end().text())
+                        .log("all founders are empty; restoring the cluster from its backup");
+                pending = new Pending(
+                        plan.timeline(),
+                        files.locked(() -> repository.prepare(plan, options.dataDirectory(), progress)));
+                return Optional.empty();
+            }
+            unchanged.require();
             files.locked(this::setEmptyStoreAside);
-            return files.locked(() -> repository.restore(plan, alone(), bump, progress));
+            install(ready.database, plan.defaultBump());
+            return Optional.of(ready.database.position());
+        }
+    }
+
+    private void install(BackupRepository.Prepared database, long bump) throws IOException {
+        try {
+            for (var alarm : files.locked(() -> database.install(alone(), bump))) {
+                LOG.atWarn().addKeyValue("alarm", alarm).log("dropped an alarm of the old cluster");
+            }
         } catch (IOException e) {
-            discardUnfinished(parts, options);
+            new UnfinishedRestore(parts, options).discard();
             throw e;
+        } finally {
+            discardPending();
+        }
+    }
+
+    /** Deletes a database that was restored, but not installed. */
+    void discardPending() throws IOException {
+        var old = pending;
+        pending = null;
+        if (old != null) {
+            old.database.close();
         }
     }
 
@@ -94,23 +151,22 @@ public final class LastBackup {
         return found;
     }
 
-    /** With a random token, two restores never make the same cluster. */
     private MemberSettings alone() {
         var self = options.get(Setting.INITIAL_ADVERTISE_PEER_URLS).stream()
                 .map(url -> options.name() + "=" + url)
                 .collect(Collectors.joining(","));
-        var token = Long.toHexString(parts.environment().random().nextLong());
-        return options.config().with(Setting.INITIAL_CLUSTER, self).with(Setting.INITIAL_CLUSTER_TOKEN, token);
+
+        return options.config().with(Setting.INITIAL_CLUSTER, self);
     }
 
-    private BackupRepository read(List<MemberInfo> vacancies) throws IOException {
+    private BackupRepository read(@Nullable InitialCluster founders) throws IOException {
         var repository = parts.source()
                 .part(BackupFactory.class)
                 .read(
                         options.get(Setting.BACKUP_TO),
                         options.get(Setting.BACKUP_IDENTITY_FILE),
                         parts.source(),
-                        new Offline(parts, vacancies));
+                        new Offline(parts, founders));
         open = repository;
         if (cancelled) {
             repository.close();

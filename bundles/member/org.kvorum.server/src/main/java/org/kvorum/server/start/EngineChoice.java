@@ -2,13 +2,16 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.member.Damage;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.state.ConsistentIndex;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
+import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.state.StateFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +45,9 @@ final class EngineChoice {
                     record.path() + " names no storage engine that has a store",
                     "correct or delete that file");
         }
+        if (record.isRestored() && !parts.engine().name().equals(EngineRecord.ENGINE_OF_ETCD)) {
+            receiveRestored();
+        }
         this.recorded = record.read().isPresent();
         var name = record.engineOfData();
         this.ofEtcd = recorded
@@ -49,6 +55,28 @@ final class EngineChoice {
                 : name.filter(EngineRecord.ENGINE_OF_ETCD::equals).isPresent();
         this.engine = name.isPresent() ? installed(name.get()) : parts.engine();
         warnIfNotConfigured();
+    }
+
+    /** Renames a restored database to a received one, from which the start fills the store of any engine. */
+    private void receiveRestored() throws IOException {
+        var disk = parts.environment().disk();
+        var database = EngineStores.databaseOfEtcd(options.ownDirectory());
+        if (!disk.exists(database) || !parts.wals().exists(disk, options.wal())) {
+            return;
+        }
+        long index;
+        try (var store = parts.databases()
+                .open(disk, database, parts.environment().memory().part(Share.RECORD_CACHE))) {
+            index = ConsistentIndex.of(store).index();
+        }
+        // Otherwise an etcd has run on it.
+        if (parts.wals()
+                .newestSnapshot(disk, options.wal(), Long.MAX_VALUE)
+                .filter(last -> last.index() == index)
+                .isPresent()) {
+            disk.rename(database, options.snapDirectory().resolve(ReceivedDatabases.name(index)));
+            disk.syncDirectory(options.snapDirectory());
+        }
     }
 
     StorageEngine engine() {
@@ -111,6 +139,7 @@ final class EngineChoice {
         } else {
             record.write(engine.name());
         }
+        parts.environment().disk().delete(record.restoredMark());
     }
 
     private void deleteRemains(StateFiles files) {

@@ -22,7 +22,7 @@ public record ConsistentIndex(long index, long term) {
     /** Its keys in the bucket {@code meta}. */
     static final Set<Bytes> KEYS = Set.of(INDEX, TERM);
 
-    static ConsistentIndex of(Store store) {
+    public static ConsistentIndex of(Store store) {
         try (var view = store.view()) {
             return of(view);
         }

@@ -74,7 +74,7 @@ public final class EngineRecord {
         var record = new EngineRecord(disk, new ServerSettings(settings).ownDirectory());
         try {
             var configured = settings.get(Setting.STORAGE_ENGINE);
-            return record.needsRepair(settings)
+            return record.needsRepair(settings) || record.isRestored()
                     ? configured
                     : record.engineOfData().orElse(configured);
         } catch (IOException e) {
@@ -103,6 +103,16 @@ public final class EngineRecord {
 
     public Path path() {
         return directory.resolve(FILE);
+    }
+
+    /** Returns the file that a restore leaves, until the first start has chosen the engine. */
+    public Path restoredMark() {
+        return directory.resolve("restored");
+    }
+
+    /** Returns whether no member of Kvorum has run on the restored data yet. */
+    public boolean isRestored() throws IOException {
+        return disk.exists(restoredMark()) && !disk.exists(path());
     }
 
     /** Returns the engine in the file, or empty if there is no file. */

@@ -4,6 +4,7 @@ package org.kvorum.backup.format;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
@@ -18,36 +19,51 @@ import org.kvorum.api.member.MemberSettings;
  * @param parent the id of that timeline
  * @param target the URL at which the member has seen that timeline; empty if it has not
  * @param object the name of that timeline in the target, with its own origin and parent; empty if it is not known
+ * @param overlaps whether this member has run while the older history was still being written, as a drill does
  */
-public record Ancestry(Timeline.Origin origin, String parent, String target, String object) {
+public record Ancestry(Timeline.Origin origin, String parent, String target, String object, boolean overlaps) {
     /** The ancestry of a member that has had no backup. */
     public static final Ancestry NONE = new Ancestry(Timeline.Origin.NEW, "");
 
-    private static final String FILE = "timeline";
+    private static final String OVERLAPS = "overlaps";
 
     public Ancestry(Timeline.Origin origin, String parent) {
         this(origin, parent, "", "");
     }
 
+    public Ancestry(Timeline.Origin origin, String parent, String target, String object) {
+        this(origin, parent, target, object, false);
+    }
+
     /** Reads the file; {@link #NONE} if it is missing or has another form. */
     public static Ancestry read(Disk disk, MemberSettings member) throws IOException {
-        var file = member.ownDirectory().resolve(FILE);
-        var lines = ((disk.exists(file) ? SmallFiles.read(disk, file) : "") + "\n\n\n")
+        var file = member.ownDirectory().resolve(BackupRepository.TIMELINE_FILE);
+        var lines = ((disk.exists(file) ? SmallFiles.read(disk, file) : "") + "\n\n\n\n")
                 .lines()
                 .toList();
         return Stream.of(Timeline.Origin.RESTORED, Timeline.Origin.FORKED, Timeline.Origin.CONTINUED)
                 .filter(origin -> lines.get(0).startsWith(origin + " "))
                 .map(origin -> new Ancestry(
-                        origin, lines.get(0).substring(origin.name().length() + 1), lines.get(1), lines.get(2)))
+                        origin,
+                        lines.get(0).substring(origin.name().length() + 1),
+                        lines.get(1),
+                        lines.get(2),
+                        lines.get(3).equals(OVERLAPS)))
                 .findFirst()
                 .orElse(NONE);
+    }
+
+    /** Returns the content of the file. */
+    public String text() {
+        return String.join("\n", origin + " " + parent, target, object, overlaps ? OVERLAPS + "\n" : "");
     }
 
     /** Writes the file durably. */
     public void write(Disk disk, MemberSettings member) throws IOException {
         var directory = member.ownDirectory();
         disk.createDirectories(directory);
-        SmallFiles.replace(disk, directory.resolve(FILE), origin + " " + parent + "\n" + target + "\n" + object + "\n");
+
+        SmallFiles.replace(disk, directory.resolve(BackupRepository.TIMELINE_FILE), text());
         disk.syncDirectory(directory);
         disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }

@@ -7,7 +7,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +25,7 @@ import org.kvorum.api.env.Environment;
 /** The objects of one target, by their meaning. Thread-safe; all methods but {@link #close} block. */
 public final class Catalog implements AutoCloseable {
     private static final int PAGE = 1000;
+    private static final String MERGED = ".merged";
 
     private final String url;
     private final PartSource parts;
@@ -104,6 +107,25 @@ public final class Catalog implements AutoCloseable {
             }
         }
         return List.copyOf(all.values());
+    }
+
+    /**
+     * Returns the ids of the timelines whose log is a part of another one, with the log index up to which that holds.
+     */
+    public Map<String, Long> merged() throws IOException {
+        var merged = new HashMap<String, Long>();
+        for (var object : list(TimelineName.FOLDER, "")) {
+            Names.parse(object.name(), MERGED, 2, field -> Map.entry(field.get(0), Long.parseLong(field.get(1))))
+                    .ifPresent(mark -> merged.merge(mark.getKey(), mark.getValue(), Math::max));
+        }
+        return merged;
+    }
+
+    /** Writes a mark for {@link #merged}. */
+    public void noteMerged(TimelineName timeline, long index) throws IOException {
+        note(
+                TimelineName.FOLDER + "/" + Names.join(timeline.id(), index) + MERGED,
+                "A later timeline has the same log.");
     }
 
     /** Returns the images of a timeline, oldest first. */

@@ -55,6 +55,13 @@ public record Contents(TimelineName name, List<StoredImage> images, List<ChunkNa
                 .max(Comparator.comparingLong(Position::index));
     }
 
+    /** Returns the ends of all chunks, and the positions of the usable images, in no order. */
+    public Stream<Position> positions() {
+        return Stream.concat(
+                Stream.concat(chunks.stream(), damaged.stream()).map(ChunkName::end),
+                usable().stream().map(StoredImage::at));
+    }
+
     /** Returns the chunks that continue the log after an index, as far as there is no gap. */
     public List<ChunkName> chain(long afterIndex) {
         var chain = new ArrayList<ChunkName>();

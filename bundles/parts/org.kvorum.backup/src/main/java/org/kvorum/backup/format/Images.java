@@ -34,6 +34,13 @@ public final class Images {
         return catalog.put(object, out -> Packing.pack(plain, keys, out));
     }
 
+    /** Reads only the beginning of an image, which fails if no key fits. */
+    public static void probe(Catalog catalog, StoredImage image, Keys keys) throws IOException {
+        try (var in = new Packing.Unpacker(image.object(), catalog.get(image.object()), keys, count -> {})) {
+            in.read(new byte[1], 1);
+        }
+    }
+
     /**
      * Reads the database of an image, without its digest. If this fails, the sink must discard what it has got.
      *

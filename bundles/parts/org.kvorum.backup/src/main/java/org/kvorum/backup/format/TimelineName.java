@@ -15,8 +15,8 @@ import org.kvorum.api.backup.Timeline;
  *
  * @param begun its beginning, later than that of all timelines that its first writer has seen
  * @param parent the id of the timeline that it comes from; empty if none is known
- * @param parentEnd the last log index of the parent's history in the target when this timeline began; -1 if unknown. If
- *     that history has a later entry now, the two overlap
+ * @param parentEnd the last log index of the parent's history in the target when this timeline began; -1 if unknown, or
+ *     if both have run at the same time. If that history has a later entry now, the two overlap
  */
 public record TimelineName(
         Instant begun, long random, Timeline.Origin origin, String parent, long clusterId, long parentEnd) {

@@ -1,27 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.read;
 
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
-import org.kvorum.api.backup.Timeline;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.StoredImage;
-import org.kvorum.backup.format.TimelineName;
 
 /**
- * Finds the route to a moment, or says which moments can be reached instead. It never gives an earlier state than the
- * one that was asked for. Pure.
+ * Finds the route to a moment, or says which moments can be reached instead. It never gives another state than the one
+ * that was asked for. Pure.
  *
- * @param timelines those to choose from, oldest first; at least one
- * @param offersTimeline whether the command that gets the advice has {@code --timeline}
+ * @param timelines those of one history, and perhaps of its ancestors, oldest first; at least one
+ * @param offersTimeline whether the command that gets the advice has {@code --timeline} and {@code --to-index}
  */
 record Planner(List<Contents> timelines, boolean offersTimeline) {
+    private static final int CANDIDATES_MAX = 10;
+
     /** Returns the index from which the chunks of a timeline matter for a moment. */
     static long firstIndex(List<StoredImage> images, Moment moment) {
+        if (moment instanceof Moment.Time) {
+            // A clock may have shown that time anywhere.
+            return 0;
+        }
         var usable = images.stream()
                 .filter(StoredImage::isUsable)
                 .map(StoredImage::at)
@@ -39,68 +47,82 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
 
     Optional<Route> find(Moment moment) {
         if (moment instanceof Moment.Time time) {
-            return toTime(time);
+            var crossings = crossings(time.time());
+            return crossings.size() == 1 ? between(crossings.get(0), moment) : Optional.empty();
         }
         if (moment instanceof Moment.Revision revision) {
             return toRevision(revision);
+        }
+        if (moment instanceof Moment.Index wanted) {
+            return between(lastHistory(), wanted.index(), wanted.index(), moment);
         }
         return latest().flatMap(last -> last.newest(any -> true)
                 .map(image -> Route.from(last, image, moment, never -> false))
                 .filter(Route::isComplete));
     }
 
-    /** Returns the timeline that was written last. */
+    /** Returns the timeline of the last history that reaches furthest. */
     Optional<Contents> latest() {
-        var written = timelines.stream().filter(each -> each.end().isPresent()).toList();
-        // A parent counts only if it has lived on, as after a drill with a copy of the disks.
-        return written.stream()
-                .reduce((older, newer) -> endsAfter(older, newer) ? older : newer)
-                .map(last -> timelines.stream()
-                        .filter(heir -> isLostHeir(heir, last))
-                        .findAny()
-                        .orElse(last));
+        return lastHistory().stream().reduce((older, newer) -> lastIndex(newer) < lastIndex(older) ? older : newer);
     }
 
-    /** Returns whether the cluster has gone on in a timeline of which no object is left. */
-    private static boolean isLostHeir(Contents heir, Contents last) {
-        return heir.end().isEmpty()
-                && heir.name().parent().equals(last.name().id())
-                && !continues(heir.name(), last)
-                && heir.name().begun().isAfter(last.end().orElseThrow().time());
+    private static long lastIndex(Contents timeline) {
+        return timeline.end().map(Position::index).orElse(-1L);
     }
 
-    private static boolean endsAfter(Contents older, Contents newer) {
-        var olderEnd = older.end().orElseThrow();
-        var newerEnd = newer.end().orElseThrow();
-        return continues(newer.name(), older)
-                ? newerEnd.index() < olderEnd.index()
-                : olderEnd.time().isAfter(newerEnd.time())
-                        && olderEnd.time().isAfter(newer.name().begun());
+    /** Returns the timelines by their history, oldest first. */
+    private List<List<Contents>> histories() {
+        var names = timelines.stream().map(Contents::name).toList();
+        return List.copyOf(timelines.stream()
+                .collect(
+                        Collectors.groupingBy(each -> each.name().first(names).id(), TreeMap::new, Collectors.toList()))
+                .values());
     }
 
-    private Optional<Route> toTime(Moment.Time moment) {
-        var time = moment.time();
-        for (int i = timelines.size() - 1; i >= 0; i--) {
-            var timeline = timelines.get(i);
-            var image = timeline.newest(any -> !any.at().time().isAfter(time));
-            if (image.isPresent()) {
-                var route = Route.from(
-                        timeline, image.get(), moment, end -> end.time().isAfter(time));
-                // After the end of a timeline, its state holds until the cluster has gone on in another one.
-                boolean stayed = route.isComplete()
-                        && timelines.subList(i + 1, timelines.size()).stream()
-                                .map(Contents::name)
-                                .noneMatch(later -> !later.begun().isAfter(time) || continues(later, timeline));
-                return Optional.of(route)
-                        .filter(any -> stayed || !route.end().time().isBefore(time));
+    private List<Contents> lastHistory() {
+        var histories = histories();
+        return histories.get(histories.size() - 1);
+    }
+
+    /** Two successive positions of a history, between which the clock has passed a time. */
+    private record Crossing(List<Contents> history, Position before, Position after) {}
+
+    /**
+     * Returns the places at which the clock has passed a time. There are several if it was set back. The end of a
+     * history is none by itself: that nothing is recorded does not mean that nothing has happened.
+     */
+    private List<Crossing> crossings(Instant time) {
+        var all = new ArrayList<Crossing>();
+        for (var history : histories()) {
+            var positions = new TreeMap<Long, Position>();
+            history.forEach(each -> each.positions().forEach(at -> positions.putIfAbsent(at.index(), at)));
+            int earlier = all.size();
+            Position before = null;
+            for (var position : positions.values()) {
+                boolean later = position.time().isAfter(time);
+                if (later && before != null) {
+                    all.add(new Crossing(history, before, position));
+                }
+                before = later ? null : position;
+            }
+            if (before != null && (earlier < all.size() || before.time().equals(time))) {
+                all.add(new Crossing(history, before, before));
             }
         }
-        return Optional.empty();
+        return all;
     }
 
-    private static boolean continues(TimelineName later, Contents timeline) {
-        return later.origin() == Timeline.Origin.CONTINUED
-                && later.parent().equals(timeline.name().id());
+    private static Optional<Route> between(Crossing crossing, Moment moment) {
+        return between(crossing.history, crossing.before.index(), crossing.after.index(), moment);
+    }
+
+    /** Returns a route that passes two log indexes, in the newest timeline that has one. */
+    private static Optional<Route> between(List<Contents> history, long first, long last, Moment moment) {
+        return history.stream()
+                .flatMap(timeline -> timeline.newest(image -> image.at().index() <= first).stream()
+                        .map(image -> Route.from(timeline, image, moment, end -> last <= end.index())))
+                .filter(route -> last <= route.end().index())
+                .reduce((older, newer) -> newer);
     }
 
     private Optional<Route> toRevision(Moment.Revision moment) {
@@ -128,7 +150,18 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     private String refusal(Moment moment) {
+        var crossings = moment instanceof Moment.Time time ? crossings(time.time()) : List.<Crossing>of();
+        if (1 < crossings.size()) {
+            return ambiguity(
+                    moment,
+                    crossings.stream().map(each -> advice(each.history.get(each.history.size() - 1), each.before)));
+        }
         var text = new StringBuilder("the backup cannot reach " + text(moment));
+        latest().flatMap(Contents::end)
+                .filter(end -> moment instanceof Moment.Time time && end.time().isBefore(time.time()))
+                .ifPresent(end ->
+                        text.append(": it ends before that, because the cluster was idle or its backup had stopped"));
+
         var concerned = moment instanceof Moment.Latest ? latest().stream() : timelines.stream();
         var problems = concerned
                 .flatMap(each -> each.describe().problems().stream())
@@ -159,24 +192,36 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         return "The last moment that can be reached is " + before + (after.isEmpty() ? "" : ". The next is " + after);
     }
 
+    /** Returns the error for a time that belongs to several positions. */
+    static String ambiguity(Moment moment, Stream<String> candidates) {
+        return text(moment) + " occurs more than once in the backup, because a clock was stepped or histories overlap."
+                + " Choose a position: " + candidates.limit(CANDIDATES_MAX).collect(Collectors.joining(", or "));
+    }
+
     private static boolean isAfter(Position position, Moment moment) {
         if (moment instanceof Moment.Time time) {
             return position.time().isAfter(time.time());
         }
+        if (moment instanceof Moment.Index wanted) {
+            return position.index() > wanted.index();
+        }
         return moment instanceof Moment.Revision revision && position.revision() > revision.revision();
     }
 
-    private String advice(Contents timeline, Position position) {
-        var flags = "--to " + position.time();
-        var named = offersTimeline && 1 < timelines.size()
-                ? " --timeline " + timeline.name().id()
-                : "";
-        return position.text() + " (" + flags + named + ")";
+    /** Returns a position with the flags that choose it. */
+    String advice(Contents timeline, Position position) {
+        return position.text()
+                + (offersTimeline
+                        ? " (--timeline " + timeline.name().id() + " --to-index " + position.index() + ")"
+                        : position.revision() == 0 ? "" : " (--to-revision " + position.revision() + ")");
     }
 
     private static String text(Moment moment) {
         if (moment instanceof Moment.Time time) {
             return time.time().toString();
+        }
+        if (moment instanceof Moment.Index wanted) {
+            return "log index " + wanted.index();
         }
         return moment instanceof Moment.Revision revision ? "revision " + revision.revision() : "its latest moment";
     }

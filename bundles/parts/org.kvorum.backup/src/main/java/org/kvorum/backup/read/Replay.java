@@ -80,7 +80,7 @@ final class Replay implements Closeable {
     }
 
     /**
-     * Applies the log up to the moment of the route, but not beyond an index.
+     * Applies the log up to an index, but not beyond the revision of the route, if it has one.
      *
      * @throws DamagedObjectException if a chunk is damaged, or does not fit to what is before it
      */
@@ -98,7 +98,7 @@ final class Replay implements Closeable {
                 }
                 for (var record : chunk.records()) {
                     if (position.index() < record.entry().index()) {
-                        if (indexMax <= position.index() || isBeyondMoment(record)) {
+                        if (indexMax <= position.index() || hasRevision()) {
                             advance("log", totalBytes - doneBytes);
                             return;
                         }
@@ -111,10 +111,7 @@ final class Replay implements Closeable {
         }
     }
 
-    private boolean isBeyondMoment(LogRecord next) {
-        if (route.moment() instanceof Moment.Time time) {
-            return time.time().toEpochMilli() < next.millis();
-        }
+    private boolean hasRevision() {
         return route.moment() instanceof Moment.Revision wanted && wanted.revision() <= position.revision();
     }
 

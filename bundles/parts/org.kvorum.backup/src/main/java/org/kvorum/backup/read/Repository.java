@@ -2,10 +2,14 @@
 package org.kvorum.backup.read;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Moment;
@@ -18,6 +22,7 @@ import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.DamagedObjectException;
+import org.kvorum.backup.format.Histories;
 import org.kvorum.backup.format.Keys;
 import org.kvorum.backup.format.StoredImage;
 import org.kvorum.backup.format.TimelineName;
@@ -34,6 +39,10 @@ public record Repository(Means means) implements BackupRepository {
         long room(Route route) {
             return besideMember ? 2 * route.plainBytes() : route.image().name().plainBytes();
         }
+
+        Planner planner(List<Contents> timelines) {
+            return new Planner(timelines, !besideMember);
+        }
     }
 
     @Override
@@ -49,7 +58,7 @@ public record Repository(Means means) implements BackupRepository {
         for (var name : names) {
             all.add(means.catalog.contents(name));
         }
-        return new Planner(all, !means.besideMember);
+        return means.planner(all);
     }
 
     /** Lists only the chunks since the image for a moment. That is enough unless something is wrong. */
@@ -59,7 +68,7 @@ public record Repository(Means means) implements BackupRepository {
             var images = means.catalog.images(name);
             all.add(means.catalog.contents(name, images, Planner.firstIndex(images, moment)));
         }
-        return new Planner(all, !means.besideMember);
+        return means.planner(all);
     }
 
     private Route route(List<TimelineName> names, Moment moment) throws IOException {
@@ -67,77 +76,137 @@ public record Repository(Means means) implements BackupRepository {
         return route.isPresent() ? route.get() : whole(names).route(moment);
     }
 
-    /** Returns one timeline, or all if the id is empty. */
+    /** Returns a timeline with those that it continues; if the id is empty, the current history with its ancestors. */
     private List<TimelineName> names(String timeline) throws IOException {
         var all = means.catalog.timelinesAndFolders();
         if (all.isEmpty()) {
             throw new BackupException("there is no backup at " + means.catalog.url() + ": it has no timelines");
         }
-        var chosen = all.stream()
-                .filter(name -> timeline.isEmpty() || name.id().equals(timeline))
-                .toList();
-        if (chosen.isEmpty()) {
-            throw new BackupException("the backup has no timeline " + timeline + "; it has "
-                    + String.join(", ", all.stream().map(TimelineName::id).toList()));
+        if (timeline.isEmpty()) {
+            return current(all);
         }
-        return chosen;
+        return all.stream()
+                .filter(name -> name.id().equals(timeline))
+                .findFirst()
+                .orElseThrow(() -> new BackupException("the backup has no timeline " + timeline + "; it has "
+                        + String.join(", ", all.stream().map(TimelineName::id).toList())))
+                .lineage(all, each -> each.origin() == Timeline.Origin.CONTINUED);
+    }
+
+    private List<TimelineName> current(List<TimelineName> all) throws IOException {
+        var ends = new HashMap<TimelineName, Long>();
+        var described = new ArrayList<String>();
+        for (var each : near(all, new Moment.Latest()).timelines()) {
+            var name = each.name();
+            each.end().ifPresent(end -> {
+                ends.put(name, end.index());
+                described.add(
+                        "--timeline " + name.id() + " (" + name.origin().name().toLowerCase(Locale.ROOT)
+                                + ", cluster ID " + Long.toHexString(name.clusterId()) + ", up to " + end.text() + ")");
+            });
+        }
+        var histories = new Histories(all, ends, means.catalog.merged());
+        var current = histories.current();
+        if (current.size() == 1 || ends.isEmpty()) {
+            return current.isEmpty() ? all : histories.withAncestors(current.get(0));
+        }
+        throw new BackupException(
+                "the backup has histories that overlap, as after a restore drill, or when two clusters"
+                        + " have used one target. Choose one: " + String.join(", or ", described));
     }
 
     @Override
     public Plan plan(Moment moment, String timeline) throws IOException {
-        var route = route(names(timeline), moment);
-        var all = near(names(""), new Moment.Latest());
-        var name = route.contents().name();
-        var notes = new ArrayList<String>();
-        if (moment instanceof Moment.Time time && route.end().time().isBefore(time.time())) {
-            notes.add("The backup has nothing after " + route.end().text() + ".");
-        }
-        var lineage = name.lineage(all.timelines().stream().map(Contents::name).toList(), any -> true);
-        all.timelines().stream()
-                .filter(other -> timeline.isEmpty()
-                        && !lineage.contains(other.name())
-                        && other.end().isPresent())
-                .max(Comparator.comparingLong(Planner::lastRevision))
-                .ifPresent(other -> notes.add("The target also has another history, up to "
-                        + other.end().orElseThrow().text() + ". If that is the right one, add --timeline "
-                        + other.name().id() + "."));
-        long lastRevision =
-                all.timelines().stream().mapToLong(Planner::lastRevision).max().orElse(0);
-        return new Plan(
-                moment,
-                name.id(),
-                route.image().describe(),
-                route.chunks().size(),
-                route.end(),
-                lastRevision,
-                route.sizeBytes(),
-                notes);
+        var names = names(timeline);
+        long lastRevision = near(means.catalog.timelinesAndFolders(), new Moment.Latest()).timelines().stream()
+                .mapToLong(Planner::lastRevision)
+                .max()
+                .orElse(0);
+        return onAnyRoute(names, moment, Progress.NONE, route -> {
+            route.testKeys(means);
+            var target = route.target(means);
+            var contents = route.contents();
+            return new Plan(
+                    moment instanceof Moment.Revision ? moment : new Moment.Index(target.index()),
+                    contents.name().id(),
+                    contents.name().clusterId(),
+                    contents.images().stream()
+                            .map(image -> image.name().writer())
+                            .collect(Collectors.toSet()),
+                    route.image().describe(),
+                    route.chunks().size(),
+                    target,
+                    lastRevision,
+                    route.sizeBytes());
+        });
     }
 
     @Override
-    public Position restore(Plan plan, MemberSettings member, long bumpRevision, Progress progress) throws IOException {
-        var disk = means.environment.disk();
-        try (var scratch = new Scratch(disk, member.dataDirectory())) {
-            Position position;
-            try (var replay = replay(names(plan.timeline()), plan.moment(), scratch, progress)) {
-                position = replay.position();
+    public Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException {
+        var scratch = new Scratch(means.environment.disk(), dataDirectory);
+        try (var replay = replay(names(plan.timeline()), plan.moment(), scratch, progress)) {
+            return new Restored(means, plan.timeline(), scratch, replay.position());
+        } catch (IOException | RuntimeException | Error e) {
+            try (scratch) {
+                throw e;
             }
-            means.tools.restore(scratch.file(), member, bumpRevision);
-            new Ancestry(Timeline.Origin.RESTORED, plan.timeline()).write(disk, member);
-            return position;
         }
     }
 
-    /** Returns the state of a moment; the caller closes it. After a damaged object, it looks for a way around it. */
+    private record Restored(Means means, String timeline, Scratch scratch, Position position) implements Prepared {
+        @Override
+        public List<String> install(MemberSettings member, long bumpRevision) throws IOException {
+            var state = timeline + " " + position.index() + " " + bumpRevision;
+            long salt = UUID.nameUUIDFromBytes(state.getBytes(StandardCharsets.UTF_8))
+                    .getLeastSignificantBits();
+
+            return means.tools.restoreAsNewHistory(
+                    scratch.file(),
+                    member,
+                    bumpRevision,
+                    salt,
+                    new Ancestry(Timeline.Origin.RESTORED, timeline).text());
+        }
+
+        @Override
+        public void close() throws IOException {
+            scratch.close();
+        }
+    }
+
+    /** Returns the state of a moment; the caller closes it. */
     Replay replay(List<TimelineName> names, Moment moment, Scratch scratch, Progress progress) throws IOException {
+        return onAnyRoute(names, moment, progress, route -> {
+            scratch.clear();
+            scratch.requireRoom(means.room(route));
+            long index = moment instanceof Moment.Revision
+                    ? Long.MAX_VALUE
+                    : route.target(means).index();
+            var replay = new Replay(means, route, scratch.file(), progress);
+            try {
+                replay.openImage();
+                replay.applyLog(index);
+                return replay;
+            } catch (IOException | RuntimeException | Error e) {
+                try (replay) {
+                    throw e;
+                }
+            }
+        });
+    }
+
+    private interface Work<T> {
+        T on(Route route) throws IOException;
+    }
+
+    /** Works on the route to a moment. After a damaged object, it looks for another route. */
+    private <T> T onAnyRoute(List<TimelineName> names, Moment moment, Progress progress, Work<T> work)
+            throws IOException {
         Planner planner = null;
         var route = route(names, moment);
         while (true) {
-            means.environment.disk().delete(scratch.file());
-            scratch.requireRoom(means.room(route));
-            var replay = new Replay(means, route, scratch.file(), progress);
             try {
-                return follow(replay);
+                return work.on(route);
             } catch (DamagedObjectException damage) {
                 planner = (planner == null ? whole(names) : planner).without(damage.object());
                 var other = planner.find(moment);
@@ -146,18 +215,6 @@ public record Repository(Means means) implements BackupRepository {
                 }
                 route = other.get();
                 progress.skipped(String.valueOf(damage.getMessage()));
-            }
-        }
-    }
-
-    private static Replay follow(Replay replay) throws IOException {
-        try {
-            replay.openImage();
-            replay.applyLog(Long.MAX_VALUE);
-            return replay;
-        } catch (IOException | RuntimeException | Error e) {
-            try (replay) {
-                throw e;
             }
         }
     }

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.read;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
+import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.Images;
 import org.kvorum.backup.format.StoredImage;
+import org.kvorum.raft.EntryType;
 
 /**
  * The objects that lead to a moment.
@@ -32,6 +39,66 @@ record Route(Contents contents, StoredImage image, List<ChunkName> chunks, Momen
 
     Position end() {
         return chunks.isEmpty() ? image.at() : chunks.get(chunks.size() - 1).end();
+    }
+
+    /**
+     * Finds the position of the moment, which may need the last chunk. For a revision, it may be too late if the writer
+     * did not know the revisions of some entries.
+     *
+     * @throws BackupException if the clock has shown the time twice within that chunk
+     */
+    Position target(Repository.Means means) throws IOException {
+        if (chunks.isEmpty() || moment instanceof Moment.Latest) {
+            return end();
+        }
+        var reached =
+                chunks.size() == 1 ? image.at() : chunks.get(chunks.size() - 2).end();
+        var candidates = new ArrayList<Position>();
+        boolean passed = false;
+        for (var record : Chunk.read(means.catalog(), contents.name(), chunks.get(chunks.size() - 1), means.keys())
+                .records()) {
+            var at = record.position();
+            if (at.index() <= reached.index()) {
+                continue;
+            }
+            if (moment instanceof Moment.Index wanted && wanted.index() == at.index()) {
+                return at;
+            }
+            if (moment instanceof Moment.Revision wanted && wanted.revision() <= at.revision()) {
+                return new Position(at.index(), wanted.revision(), at.time());
+            }
+            // Only requests have a time of their own.
+            if (moment instanceof Moment.Time time
+                    && record.entry().type() == EntryType.NORMAL
+                    && !record.entry().data().isEmpty()) {
+                boolean later = at.time().isAfter(time.time());
+                if (later && !passed) {
+                    candidates.add(reached);
+                }
+                passed = later;
+            }
+            reached = record.entry().data().isEmpty() ? reached : at;
+        }
+        if (!passed) {
+            candidates.add(reached);
+        }
+        if (1 < candidates.size()) {
+            var planner = means.planner(List.of(contents));
+            throw new BackupException(
+                    Planner.ambiguity(moment, candidates.stream().map(at -> planner.advice(contents, at))));
+        }
+        return candidates.get(0);
+    }
+
+    /** Reads a little of one object for each list of recipients, which fails if no key fits. */
+    void testKeys(Repository.Means means) throws IOException {
+        Images.probe(means.catalog(), image, means.keys());
+        var tested = new HashSet<>(Set.of(image.name().recipients()));
+        for (var chunk : chunks) {
+            if (tested.add(chunk.recipients())) {
+                Chunk.read(means.catalog(), contents.name(), chunk, means.keys());
+            }
+        }
     }
 
     /** Returns whether the timeline has nothing after this route. */

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.text.HumanSize;
 
 /** A database file that is deleted again, with the folders that were made for it. */
 final class Scratch implements Closeable {
-    private static final String NAME = "restoring.db";
 
     private final Disk disk;
     private final Path file;
@@ -23,12 +23,21 @@ final class Scratch implements Closeable {
 
     Scratch(Disk disk, Path folder) throws IOException {
         this.disk = disk;
-        this.file = folder.resolve(NAME);
+        this.file = folder.resolve(OfflineTools.RESTORING);
         for (var each = folder; each != null && !disk.exists(each); each = each.getParent()) {
             made.add(each);
         }
         disk.createDirectories(folder);
         disk.delete(file);
+        clear();
+        disk.syncDirectory(folder);
+    }
+
+    /** Empties the file. It stays, because it marks an unfinished restore. */
+    void clear() throws IOException {
+        try (var open = disk.openForWriting(file)) {
+            open.truncate(0);
+        }
     }
 
     Path file() {

@@ -2,12 +2,14 @@
 package org.kvorum.backup.write;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.backup.format.Ancestry;
+import org.kvorum.backup.format.Histories;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.write.Matching.Match;
 
@@ -129,17 +131,26 @@ record Lineage(
                 .map(Lineage::paused);
     }
 
-    /** Returns the problem if the target has another history that a restore could take for the member's. */
-    Optional<String> overlap(TimelineName own) {
-        var first = own.first(all);
-        return foreign(first)
-                .filter(other -> isOlder(other, first) ? isRunning(other) : other.match == Match.DIFFERENT)
-                .max(Comparator.comparing(other -> other.name.id()))
-                .map(
-                        other -> "another cluster, such as a restore drill, has written the timeline " + other.name.id()
-                                + " to this target, so a restore needs --timeline " + own.id()
-                                + ". Stop that cluster. If its"
-                                + " data is not needed, delete that timeline's directory, and its file in the directory timelines");
+    /**
+     * Returns the timelines of other histories that a restore could take for the member's, oldest first.
+     *
+     * @param merged see {@link org.kvorum.backup.format.Catalog#merged}
+     */
+    List<Other> rivals(TimelineName own, Map<String, Long> merged) {
+        var ends = others.stream().collect(Collectors.toMap(Other::name, Other::endIndex));
+        var current = new Histories(all, ends, merged).current();
+        return foreign(own.first(all))
+                .filter(other -> current.contains(other.name.first(all)))
+                .toList();
+    }
+
+    /** Returns the problem that one of the {@link #rivals} causes. */
+    static String overlap(TimelineName own, Other rival) {
+        return "the timeline " + rival.name.id()
+                + " of another cluster, such as a restore drill, overlaps with that of this"
+                + " cluster, so a restore needs --timeline " + own.id()
+                + ". Stop that cluster. Then move or delete that"
+                + " timeline's directory, and its file in the directory timelines";
     }
 
     /** Returns whether another timeline looks like the successor of the member's, because that has not grown since. */

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -62,14 +62,14 @@ final class OwnTimeline {
      *
      * @param writers the other members whose chunks are new
      * @param behind whether this member must apply more entries before it can tell which timeline is its own
-     * @param overlap see {@link Lineage#overlap}
+     * @param rivals see {@link Lineage#rivals}
      * @param seemsReplaced see {@link Lineage#seemsReplaced}
      */
     record Look(
             Set<Long> writers,
             boolean behind,
             Lineage.Verdict verdict,
-            Optional<String> overlap,
+            List<Lineage.Other> rivals,
             boolean seemsReplaced) {}
 
     OwnTimeline(Context context, Catalog catalog) {
@@ -99,7 +99,7 @@ final class OwnTimeline {
             if (context.settings().get(Setting.FORCE_NEW_CLUSTER) && read.origin() != Origin.RESTORED) {
                 // The log may still match, but the lost members could come back and continue it in another way.
                 // That stays true after a restart without the flag.
-                read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object());
+                read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps());
                 read.write(context.environment().disk(), context.settings());
             }
             ancestry = read;
@@ -139,12 +139,18 @@ final class OwnTimeline {
                 all, others, ancestry(), catalog.url(), context.member().clusterId(), displaced);
         var own = recent().map(Contents::name);
         long end = head.term() == 0 ? -1 : head.index();
+        var verdict = own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge);
+        if (own.isEmpty() && verdict instanceof Lineage.Blocked blocked && blocked.state() == ShipperState.PAUSED) {
+            // When the original fails later, a drill must not look like its recovery.
+            save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true));
+        }
+        var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
         return new Look(
                 Set.copyOf(writers),
                 (own.isPresent() && headMatch == Match.AHEAD)
                         || others.stream().anyMatch(other -> other.match() == Match.AHEAD),
-                own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge),
-                own.flatMap(lineage::overlap),
+                verdict,
+                rivals.isEmpty() ? rivals : lineage.rivals(own.orElseThrow(), catalog.merged()),
                 own.filter(name -> lineage.seemsReplaced(name, end)).isPresent());
     }
 
@@ -163,7 +169,10 @@ final class OwnTimeline {
         for (int i = candidates.size() - 1; i >= 0; i--) {
             var candidate = candidates.get(i);
             boolean newer = own.map(TimelineName::id).orElse("").compareTo(candidate.id()) < 0;
-            if (!everyOne && own.isPresent() && !ahead.contains(candidate) && (!newer || survey.isForeign(candidate))) {
+            if (!everyOne
+                    && own.isPresent()
+                    && !ahead.contains(candidate)
+                    && (!newer || (survey.isForeign(candidate) && survey.hasSeen(candidate)))) {
                 continue;
             }
             var last = survey.poll(candidate, writers)
@@ -262,6 +271,7 @@ final class OwnTimeline {
                 .filter(millis -> 0 < millis)
                 .map(Instant::ofEpochMilli)
                 .orElseGet(context::now);
+        long parentEnd = ancestry().overlaps() ? -1 : as.parentEnd();
         var timeline = all.stream()
                 .filter(each -> each.random() == random)
                 .findFirst()
@@ -271,7 +281,7 @@ final class OwnTimeline {
                         as.origin(),
                         as.parent(),
                         context.member().clusterId(),
-                        as.parentEnd()));
+                        parentEnd));
         catalog.note(timeline.object(), "A backup of Kvorum. To read it: kvorumutl backup list");
         if (as.origin() == Origin.CONTINUED) {
             context.problems()
@@ -293,11 +303,7 @@ final class OwnTimeline {
 
     private void enter(TimelineName timeline, Anchor last, String message) throws IOException {
         // The member's proof must be durable before the timeline has its data.
-        var next = new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object());
-        if (!Objects.equals(next, ancestry)) {
-            next.write(context.environment().disk(), context.settings());
-            ancestry = next;
-        }
+        save(new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object()));
         LOG.atInfo()
                 .addKeyValue("target", catalog.url())
                 .addKeyValue("timeline", timeline.id())
@@ -310,6 +316,13 @@ final class OwnTimeline {
         headMatch = Match.SAME;
         context.backlog().saved(last.index());
         survey.retain(outside(timeline));
+    }
+
+    private void save(Ancestry next) throws IOException {
+        if (!next.equals(ancestry)) {
+            next.write(context.environment().disk(), context.settings());
+            ancestry = next;
+        }
     }
 
     /** Writes entries that follow the head. */

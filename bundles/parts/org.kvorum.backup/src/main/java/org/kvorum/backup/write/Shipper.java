@@ -14,6 +14,7 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
+import org.kvorum.backup.write.Matching.Match;
 import org.kvorum.backup.write.OwnTimeline.Look;
 import org.kvorum.backup.write.Problems.Step;
 import org.kvorum.command.AlarmRequest;
@@ -143,7 +144,7 @@ final class Shipper {
             boolean wrote =
                     switch (phase.state) {
                         case BEGINNING -> !last && begin(looks);
-                        case WRITING -> ship(last);
+                        case WRITING -> !isLeftBehind() && ship(last);
                         case SEARCHING, STANDING_BY, PAUSED, REFUSED, MISSING -> false;
                     };
             if (looks || wrote) {
@@ -164,6 +165,14 @@ final class Shipper {
         }
     }
 
+    /** An old host that boots after a restore has no quorum. Its last entries would make the two histories overlap. */
+    private boolean isLeftBehind() {
+        var look = phase.look;
+        return look != null
+                && look.seemsReplaced()
+                && !context.member().joined().isDone();
+    }
+
     private long pollNanos() {
         var options = context.options();
         if (phase.state.isBlocked()) {
@@ -176,7 +185,8 @@ final class Shipper {
         if (timeline.recent().filter(recent -> !recent.usable().isEmpty()).isEmpty()) {
             return options.observationNanos() / 5;
         }
-        boolean busy = context.backlog().hasUnsaved() || !findings.isEmpty();
+        // An idle writer must notice a drill soon, which looks like its successor until then.
+        boolean busy = phase.state == ShipperState.WRITING || context.backlog().hasUnsaved() || !findings.isEmpty();
         return Math.min(busy ? options.lookNanos() : Long.MAX_VALUE, options.checkNanos());
     }
 
@@ -207,8 +217,21 @@ final class Shipper {
             // An entry that changes nothing shows a restore, and the copy, that this idle cluster still runs.
             var unused = member.propose(LIST_ALARMS, Caller.process());
         }
+        if (phase.state == ShipperState.WRITING) {
+            noteMerged(look.rivals());
+        }
         if (thorough) {
             checkKey();
+        }
+    }
+
+    /** Two members may each have begun a timeline. A restore cannot see that they have the same log. */
+    private void noteMerged(List<Lineage.Other> rivals) throws IOException {
+        var own = timeline.recent().orElseThrow().name();
+        for (var rival : rivals) {
+            if (rival.match() == Match.SAME && rival.name().id().compareTo(own.id()) < 0) {
+                catalog.noteMerged(rival.name(), rival.endIndex());
+            }
         }
     }
 
@@ -263,7 +286,10 @@ final class Shipper {
         var found = new ArrayList<String>();
         ImagePolicy.defect(recent.get(), timeline.head().index(), context.keys().fingerprint())
                 .ifPresent(defect -> found.add(defect + ", so a restore would fail until the next snapshot"));
-        look.overlap().ifPresent(found::add);
+        look.rivals().stream()
+                .filter(rival -> rival.match() == Match.DIFFERENT || rival.match() == Match.GONE)
+                .reduce((older, newer) -> newer)
+                .ifPresent(rival -> found.add(Lineage.overlap(recent.get().name(), rival)));
         return List.copyOf(found);
     }
 

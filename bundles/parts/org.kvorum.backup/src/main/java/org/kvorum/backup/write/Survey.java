@@ -53,6 +53,10 @@ final class Survey {
                         && timeline.clusterId() != context.member().clusterId());
     }
 
+    boolean hasSeen(TimelineName timeline) {
+        return seen.containsKey(timeline.id());
+    }
+
     void markForeign(TimelineName timeline) {
         foreign.add(timeline.id());
     }

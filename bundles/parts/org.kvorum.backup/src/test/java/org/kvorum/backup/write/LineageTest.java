@@ -12,6 +12,7 @@ import static org.kvorum.backup.write.Matching.Match.SAME;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.backup.format.Ancestry;
@@ -105,8 +106,7 @@ final class LineageTest {
 
         var production = lineage(OF_FIRST, live(DRILL, DIFFERENT));
         assertThat(stateOf(production.judge(NEXT, 5))).isEqualTo(ShipperState.WRITING);
-        assertThat(production.overlap(NEXT)).get().asString().contains(DRILL.id());
-        assertThat(lineage(restored, idle(NEXT, DIFFERENT)).overlap(DRILL)).isEmpty();
+        assertThat(production.rivals(NEXT, Map.of())).extracting(Other::name).containsExactly(DRILL);
     }
 
     @Test
@@ -115,7 +115,7 @@ final class LineageTest {
         assertThat(displaced.judge()).isEqualTo(new Admitted(FORKED, FIRST.id(), 100));
         var later = lineage(OF_FIRST, live(FIRST, DIFFERENT));
         assertThat(stateOf(later.judge(FORK, 5))).isEqualTo(ShipperState.WRITING);
-        assertThat(later.overlap(FORK)).isPresent();
+        assertThat(later.rivals(FORK, Map.of())).extracting(Other::name).containsExactly(FIRST);
     }
 
     @Test

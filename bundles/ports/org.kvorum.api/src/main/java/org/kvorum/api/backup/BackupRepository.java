@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.backup;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.offline.OfflineTools;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -22,34 +24,37 @@ public interface BackupRepository extends AutoCloseable {
      */
     long REVISION_MARGIN = 1_000_000_000;
 
+    /** The file in {@link MemberSettings#ownDirectory()} that names the timeline from which a member descends. */
+    String TIMELINE_FILE = "timeline";
+
     /** Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key. */
     List<Timeline> timelines() throws IOException;
 
     /**
-     * Finds what a restore needs. Reads only names.
+     * Finds the position of a moment, and the objects that lead to it. Reads the last chunk, and tests that the keys
+     * fit.
      *
-     * @param timeline an id; empty for the newest timeline that has the moment
-     * @throws BackupException if the moment cannot be reached
+     * @param timeline an id, which includes the timelines that it continues; empty for the current history and its
+     *     ancestors
+     * @throws BackupException if the moment cannot be reached or is ambiguous, if no key fits, or if no timeline is
+     *     given although histories overlap
      */
     Plan plan(Moment moment, String timeline) throws IOException;
 
     /**
-     * Makes the data directory of a member of a new cluster, with the state of a moment. Uses an older image if the
+     * Writes the state of a plan to {@link OfflineTools#RESTORING} in a data directory. Uses an older image if the
      * planned one is damaged. If it fails, it leaves nothing behind.
      *
-     * @param member as for {@link OfflineTools#restore}
-     * @param bumpRevision as for {@link OfflineTools#restore}
-     * @return the position that was restored, before the revision was raised
      * @throws BackupException if an object is damaged or missing, or no key fits
      */
-    Position restore(Plan plan, MemberSettings member, long bumpRevision, Progress progress) throws IOException;
+    Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException;
 
     /**
      * Proves the newest backup of a timeline by a restore in a scratch folder: the log from the image before the last
      * one, the last image, and the log after it. Compares the hash that the member has recorded with the image, and the
      * revision after each entry.
      *
-     * @param timeline an id; empty for the newest one
+     * @param timeline as for {@link #plan}
      * @param scratch a folder for one database; it is made and deleted
      * @throws BackupException if the proof fails
      */
@@ -69,26 +74,53 @@ public interface BackupRepository extends AutoCloseable {
     /**
      * The objects for the restore of a moment.
      *
+     * @param moment a revision or a log index; never a time, and never the latest moment
      * @param timeline the id of their timeline
+     * @param clusterId the cluster that has written that timeline; 0 if that is unknown
+     * @param writers the members that have written its images
      * @param image where the restore begins
      * @param chunks how many pieces of the log follow
-     * @param end the end of the last piece; the moment may be a little earlier
-     * @param lastRevision the highest revision in all timelines of this cluster; clients may have seen it
+     * @param end the position that will be restored
+     * @param lastRevision the highest revision in all timelines of the target; clients may have seen it
      * @param sizeBytes how much is read from the target
-     * @param notes sentences that the person who restores should read
      */
     record Plan(
             Moment moment,
             String timeline,
+            long clusterId,
+            Set<Long> writers,
             Timeline.Image image,
             int chunks,
             Position end,
             long lastRevision,
-            long sizeBytes,
-            List<String> notes) {
+            long sizeBytes) {
         public Plan {
-            notes = List.copyOf(notes);
+            writers = Set.copyOf(writers);
         }
+
+        /** Returns an increase that leads at least {@link #REVISION_MARGIN} above {@link #lastRevision}. */
+        public long defaultBump() {
+            return Math.max(
+                            0,
+                            lastRevision - Math.max(end.revision(), image.at().revision()))
+                    + REVISION_MARGIN;
+        }
+    }
+
+    /** A restored database that is not a member yet. Closing it deletes the database, unless it was installed. */
+    @ProviderType
+    interface Prepared extends Closeable {
+        /** Returns the position that was restored, before the revision is raised. */
+        Position position();
+
+        /**
+         * Makes the data directory of a member of a new history; see {@link OfflineTools#restoreAsNewHistory}. The
+         * cluster ID depends on the position and on {@code bumpRevision}, so members with different states refuse each
+         * other.
+         *
+         * @return the alarms that were dropped
+         */
+        List<String> install(MemberSettings member, long bumpRevision) throws IOException;
     }
 
     /**

@@ -12,10 +12,15 @@ public sealed interface Moment {
 
     /**
      * After all writes that were answered before this time, and before all that were asked for after it, by the clocks
-     * of the members. A write through a member without a backup counts from when the backup has seen it.
+     * of the members. A write through a member without a backup counts from when the backup has seen it. A time only
+     * looks up a log index: that fails if the backup ends before the time, or if a clock has shown the time more than
+     * once.
      */
     record Time(Instant time) implements Moment {}
 
     /** Directly after the entry that made this revision. */
     record Revision(long revision) implements Moment {}
+
+    /** Directly after this entry of the Raft log. With a timeline, it identifies exactly one state. */
+    record Index(long index) implements Moment {}
 }

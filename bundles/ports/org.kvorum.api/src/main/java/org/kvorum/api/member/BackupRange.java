@@ -23,8 +23,8 @@ public record BackupRange(KeyRange keys, long limit, Moment moment) {
     private static final int NUMBERS_BYTES = 48;
 
     /**
-     * Returns the wire format of protobuf: {@code 1 key, 2 range end, 3 limit, 4 revision, 5 time in ms}. Without the
-     * last two, it means the latest moment.
+     * Returns the wire format of protobuf: {@code 1 key, 2 range end, 3 limit, 4 revision, 5 time in ms, 6 log index}.
+     * Without the last three, it means the latest moment.
      */
     public Bytes encode() {
         var out = new WireWriter(keys.key().length() + keys.rangeEnd().length() + NUMBERS_BYTES)
@@ -35,6 +35,8 @@ public record BackupRange(KeyRange keys, long limit, Moment moment) {
             out.varintPresent(4, at.revision());
         } else if (moment instanceof Moment.Time at) {
             out.varintPresent(5, at.time().toEpochMilli());
+        } else if (moment instanceof Moment.Index at) {
+            out.varintPresent(6, at.index());
         }
         return out.toBytes();
     }
@@ -57,6 +59,7 @@ public record BackupRange(KeyRange keys, long limit, Moment moment) {
                 case VARINT + 3 -> limit = in.varint();
                 case VARINT + 4 -> moment = new Moment.Revision(in.varint());
                 case VARINT + 5 -> moment = new Moment.Time(Instant.ofEpochMilli(in.varint()));
+                case VARINT + 6 -> moment = new Moment.Index(in.varint());
                 default -> in.skip();
             }
         }

@@ -3,12 +3,19 @@ package org.kvorum.api.offline;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.kvorum.api.member.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens and creates the files of members that do not run. Thread-safe; every call blocks. */
 @ProviderType
 public interface OfflineTools {
+    /**
+     * The name of the database in a data directory while it is being restored. A member without a WAL refuses to start
+     * beside this file, so that an interrupted restore does not become an empty cluster.
+     */
+    String RESTORING = "restoring.db";
+
     /**
      * Opens a database file in etcd's format, without the digest of a snapshot, as a state machine. The file is changed
      * in place. Creates no thread that outlives the result, and no other file that remains.
@@ -27,4 +34,15 @@ public interface OfflineTools {
      * @throws IOException if the member has data already, or a file cannot be written
      */
     void restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
+
+    /**
+     * Like {@link #restore}, but with a cluster ID that differs from the one that etcd computes, so that members of the
+     * old cluster are refused even if the flags are the same. Drops the alarms, whose members no longer exist.
+     *
+     * @param salt the same for all members of the new cluster
+     * @param timeline the content of {@link org.kvorum.api.backup.BackupRepository#TIMELINE_FILE}
+     * @return the alarms that were dropped, as in {@code NOSPACE of member 8e9e05c52164694d}
+     */
+    List<String> restoreAsNewHistory(
+            Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException;
 }

@@ -99,11 +99,14 @@ public interface IdleMember {
     boolean hasBackup() throws IOException;
 
     /**
-     * Gives this empty member the last state in the backup, as the only member of a cluster with a random id. The other
-     * founders get vacancies. After a failure or a crash, the member is empty or has all of this. Blocks.
+     * Takes the next step to give this empty member the last state in the backup. The first call only restores the
+     * database, which may take long. The caller must then check again that all other founders are empty. The second
+     * call makes this member the only one of a cluster with a random ID, with vacancies for the other founders. After a
+     * failure or a crash, the member is empty or has all of this. Blocks.
      *
-     * @return the position that was restored; the revisions go on far above it
-     * @throws IOException if the backup cannot be read, or the member ends meanwhile
+     * @return the position that was restored, after the last step; the revisions continue far above it
+     * @throws IOException if the backup cannot be read, has overlapping histories or belongs to another cluster, or if
+     *     the member stops meanwhile
      */
-    Position restoreBackup(InitialCluster founders, BackupRepository.Progress progress) throws IOException;
+    Optional<Position> restoreBackup(InitialCluster founders, BackupRepository.Progress progress) throws IOException;
 }

@@ -16,6 +16,7 @@ final class BackupRangeTest {
         var moments = List.of(
                 new Moment.Latest(),
                 new Moment.Revision(7),
+                new Moment.Index(9),
                 new Moment.Time(Instant.EPOCH),
                 new Moment.Time(Instant.parse("2026-03-01T10:00:00.123Z")));
         for (var moment : moments) {

@@ -11,8 +11,7 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.verb.history.KeysAt.Source;
 
 /**
- * Finds the revision of a time for an undo. It never takes one that may have been written later, and says so if the one
- * that it takes may be too early.
+ * Finds the revision of a time for an undo. It fails if it cannot tell which keys existed at that time.
  *
  * @param say prints a sentence
  */
@@ -31,20 +30,19 @@ record TimeSearch(Past past, RevisionTimes times, Consumer<String> say) {
         }
         past.announceBackup("The member does not know the exact revision at " + time + ".");
         long backedUp = inBackup(time, certain != 0);
-        if (certain < backedUp) {
-            return past.at(backedUp, Source.BACKUP);
+        if (backedUp != 0) {
+            return certain < backedUp ? past.at(backedUp, Source.BACKUP) : past.at(certain, Source.EITHER);
         }
-        if (certain == 0) {
-            throw new CommandFailure(
-                    CommandFailure.ERROR,
-                    "this member knows no revision as old as " + time + ", and has no backup (--backup-to); its times"
-                            + " begin at " + times.spans().get(0).to() + "; ask another member, or use --to-revision");
-        }
-        say.accept("The time is not exact: revisions " + (certain + 1) + " to " + bounds.possible()
-                + " may be older or newer than it. They are undone too.");
-        say.accept(
-                "'diff " + certain + " " + bounds.possible() + "' shows their changes; --to-revision chooses exactly.");
-        return past.at(certain, Source.EITHER);
+        throw new CommandFailure(
+                CommandFailure.ERROR,
+                certain == 0
+                        ? "this member knows no revision as old as " + time
+                                + ", and has no backup (--backup-to); its times" + " begin at "
+                                + times.spans().get(0).to() + "; ask another member, or use --to-revision"
+                        : "the time is not exact: revisions " + (certain + 1) + " to " + bounds.possible()
+                                + " may be older or newer than " + time
+                                + "; ask another member, or see their changes with 'diff "
+                                + certain + " " + bounds.possible() + "', and use --to-revision");
     }
 
     /** Returns whether the member's history shows that the keys are the same at two revisions. */
@@ -60,7 +58,7 @@ record TimeSearch(Past past, RevisionTimes times, Consumer<String> say) {
     /**
      * Returns the revision of a time in the backup, which has the time of each entry; 0 if there is no backup.
      *
-     * @param optional whether the undo can go on if the backup cannot be read
+     * @param optional whether the caller has a better error if the backup cannot be read
      */
     private long inBackup(Instant time, boolean optional) {
         // The backup cuts its times to milliseconds, so an entry in the same one may be later.
@@ -73,7 +71,7 @@ record TimeSearch(Past past, RevisionTimes times, Consumer<String> say) {
             if (!optional || refusal.code() != ErrorCode.BACKUP_UNREADABLE) {
                 throw refusal;
             }
-            say.accept("Going on without the backup (" + refusal.getMessage() + ").");
+            say.accept("The backup cannot help (" + refusal.getMessage() + ").");
             return 0;
         }
     }

@@ -95,8 +95,8 @@ final class PastOfMemberTest extends PastContract {
         Files.write(file, saved);
         try (var third = KvorumServer.start(config(directory))) {
             var ctl = ctl(third, Credentials.NONE);
-            assertThat(ctl.ok("undo --all-keys --dry-run --to " + late))
-                    .contains("The time is not exact: revisions 4 to 5", "back to revision 3");
+            assertThat(ctl.fails(1, "undo --all-keys --yes --to " + late))
+                    .contains("the time is not exact: revisions 4 to 5", "'diff 3 5'");
             assertThat(ctl.ok("undo --prefix untouched/ --to " + late)).doesNotContain("not exact");
             assertThat(ctl.ok("history k --rev 5")).startsWith("revision 5 between ");
         }
