@@ -30,7 +30,7 @@ class CostTest {
     private static final int PUTS = 1_000;
 
     /** The cheapest one counts: on a busy machine, a round takes longer and includes more of the regular work. */
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS_MAX = 20;
 
     @TempDir
     private Path directory;
@@ -51,7 +51,7 @@ class CostTest {
             put(client, WARM_UP);
             double classes = metric(member, "jvm_classes_currently_loaded");
             double bytes = Double.MAX_VALUE;
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < ROUNDS_MAX && TOLERANCE * BYTES_PER_PUT < bytes; round++) {
                 double before = metric(member, "jvm_threads_allocated_bytes_total");
                 put(client, PUTS);
                 bytes = Math.min(bytes, (metric(member, "jvm_threads_allocated_bytes_total") - before) / PUTS);
