@@ -22,7 +22,7 @@ public record Histories(List<TimelineName> all, Map<TimelineName, Long> ends, Ma
                 .map(timeline -> timeline.first(all))
                 .distinct()
                 // A successor whose objects are lost must not lead back to its parent.
-                .filter(first -> 0 <= end(first) || supersedesItsParent(first))
+                .filter(first -> 0 <= end(first) || (supersedesItsParent(first) && !wasRetried(first)))
                 .filter(first -> !isSuperseded(first))
                 .toList();
     }
@@ -60,6 +60,14 @@ public record Histories(List<TimelineName> all, Map<TimelineName, Long> ends, Ma
                 .map(this::end)
                 .filter(end -> 0 <= end && end <= first.parentEnd())
                 .isPresent();
+    }
+
+    /** A writer that gets no response for the name of its timeline begins another one. */
+    private boolean wasRetried(TimelineName first) {
+        return all.stream()
+                .anyMatch(later -> first.id().compareTo(later.id()) < 0
+                        && later.clusterId() == first.clusterId()
+                        && parentOf(later).equals(parentOf(first)));
     }
 
     private boolean isSuperseded(TimelineName first) {

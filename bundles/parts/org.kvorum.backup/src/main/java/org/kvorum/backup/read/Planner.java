@@ -146,7 +146,11 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     static long lastRevision(Contents timeline) {
-        return timeline.end().map(Position::revision).orElse(0L);
+        // The revision at the very end may be unknown.
+        return Stream.concat(timeline.positions(), timeline.end().stream())
+                .mapToLong(Position::revision)
+                .max()
+                .orElse(0);
     }
 
     private String refusal(Moment moment) {

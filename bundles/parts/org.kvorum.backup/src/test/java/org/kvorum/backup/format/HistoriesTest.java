@@ -51,6 +51,13 @@ final class HistoriesTest {
     }
 
     @Test
+    void childWithoutObjectsDoesNotCountIfItsClusterHasBegunAnotherOne() {
+        var retry = timeline(4, RESTORED, FIRST.id(), 100);
+        assertThat(of(Map.of(FIRST, 100L, retry, 7L), FIRST, CHILD, retry).current())
+                .containsExactly(retry);
+    }
+
+    @Test
     void mergedTimelineIsSupersededUpToItsMark() {
         var twin = timeline(4, NEW, "", -1);
         var all = List.of(FIRST, twin);
