@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -254,6 +255,24 @@ final class OperatorSimTest {
 
         assertThat(cluster.leader().cluster().members()).hasSize(1);
         assertThat(m3.isRunning()).isTrue();
+        assertNothingQuarantined();
+    }
+
+    @Test
+    void quorumOutlivesAForcedRecoveryByMistake() {
+        lead(m3);
+        stop(m1);
+        write("key", 5);
+        List.of(m2, m3).forEach(machine -> machine.setDamaged(true));
+        m1.setOwnFlags("--force-new-cluster");
+        assertThat(m1.start()).isEmpty();
+        run(LONG);
+        assertThat(List.of(m2, m3)).as("they wait, and do not exit as removed").allMatch(Machine::isRunning);
+
+        stop(m1);
+        List.of(m2, m3).forEach(machine -> restart(machine, stop(machine)));
+        write("later", 1);
+        assertThat(cluster.leader().keys().store().keys()).isEqualTo(6);
         assertNothingQuarantined();
     }
 

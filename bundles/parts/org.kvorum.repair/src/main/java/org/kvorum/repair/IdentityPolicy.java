@@ -54,11 +54,11 @@ final class IdentityPolicy {
         if (expected != null && expected.id() == dataId) {
             return Optional.empty();
         }
-        if (facts.views(source.clusterId()).anyMatch(view -> view.forcedOut().contains(dataId))) {
-            return Optional.of(
-                    "--force-new-cluster has begun a new history without this member, which may have writes that the cluster lacks"
-                            + KEEPS + DISCARD);
+        var forced = forcedOut(facts, source);
+        if (forced.isPresent()) {
+            return forced;
         }
+
         var owner = source.members().stream()
                 .filter(member -> member.id() == dataId)
                 .findFirst();
@@ -81,6 +81,17 @@ final class IdentityPolicy {
                 : Optional.of("--initial-cluster and --initial-cluster-token do not describe the cluster "
                         + Long.toHexString(source.clusterId()) + ", which uses these addresses" + KEEPS
                         + "To join it, use its token, and name its current members in --initial-cluster");
+    }
+
+    /** Returns why a member that a forced recovery has removed must keep its data: that may have been a mistake. */
+    static Optional<String> forcedOut(Facts facts, Peer source) {
+        long dataId = facts.self().data().memberId();
+        return facts.views(source.clusterId()).anyMatch(view -> view.forcedOut().contains(dataId))
+                ? Optional.of(
+                        "--force-new-cluster has begun a new history without this member, which may have writes that the cluster lacks"
+                                + KEEPS + "If that was a mistake, stop the forced member, and restart this one. "
+                                + DISCARD)
+                : Optional.empty();
     }
 
     /**

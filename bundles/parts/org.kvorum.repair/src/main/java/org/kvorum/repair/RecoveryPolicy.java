@@ -171,6 +171,10 @@ final class RecoveryPolicy {
 
     /** The address is not in the list: the member has left to be replaced, is wanted, or has no business here. */
     private Step join() {
+        var forced = IdentityPolicy.forcedOut(facts, source);
+        if (forced.isPresent()) {
+            return blocked(forced.get());
+        }
         var vacancy = vacancies()
                 .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls()))
                 .findFirst();
