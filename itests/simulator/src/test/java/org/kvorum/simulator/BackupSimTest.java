@@ -172,6 +172,29 @@ final class BackupSimTest {
     }
 
     @Test
+    void timeAmongWritesWithoutTheFlagIsRefused() throws IOException {
+        putAndWait("a");
+        restartWith("--backup-to=");
+        putAndWait("b");
+        var moment = new Moment.Time(now());
+        pass(10);
+        restartWith("--backup-to=" + SimTarget.URL);
+        pass(10);
+        long revision = putAndWait("c");
+
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+        assertThatThrownBy(() -> restore(moment)).hasMessageContaining("has no times for the writes");
+    }
+
+    private void restartWith(String flag) {
+        cluster.machines().forEach(cluster::kill);
+        for (var machine : cluster.machines()) {
+            machine.setOwnFlags(flag);
+            assertThat(machine.start()).isEmpty();
+        }
+    }
+
+    @Test
     void planNamesThePositionThatIsRestored() throws IOException {
         put("a");
         long wanted = put("b");

@@ -15,6 +15,7 @@ import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.Images;
 import org.kvorum.backup.format.StoredImage;
+import org.kvorum.command.Envelope;
 import org.kvorum.raft.EntryType;
 
 /**
@@ -45,7 +46,7 @@ record Route(Contents contents, StoredImage image, List<ChunkName> chunks, Momen
      * Finds the position of the moment, which may need the last chunk. For a revision, it may be too late if the writer
      * did not know the revisions of some entries.
      *
-     * @throws BackupException if the clock has shown the time twice within that chunk
+     * @throws BackupException if the clock has shown the time twice within that chunk, or if the next write has no time
      */
     Position target(Repository.Means means) throws IOException {
         if (chunks.isEmpty() || moment instanceof Moment.Latest) {
@@ -73,6 +74,14 @@ record Route(Contents contents, StoredImage image, List<ChunkName> chunks, Momen
                     && !record.entry().data().isEmpty()) {
                 boolean later = at.time().isAfter(time.time());
                 if (later && !passed) {
+                    // The writer has found such an entry in its WAL at a start, and has given it the time of that
+                    // start.
+                    if (record.revision() == 0
+                            && Envelope.proposedMillis(record.entry().data()) == 0) {
+                        throw new BackupException("the backup has no times for the writes around " + time.time()
+                                + ", which were made without --backup-to. Choose a revision; the last position with a time is "
+                                + means.planner(List.of(contents)).advice(contents, reached));
+                    }
                     candidates.add(reached);
                 }
                 passed = later;
