@@ -36,7 +36,7 @@ public record Histories(List<TimelineName> all, Map<TimelineName, Long> ends, Ma
     }
 
     /** Returns the timelines of a history, oldest first. */
-    public List<TimelineName> timelines(TimelineName first) {
+    private List<TimelineName> timelines(TimelineName first) {
         return all.stream().filter(each -> each.first(all).equals(first)).toList();
     }
 

@@ -179,9 +179,7 @@ public record Repository(Means means) implements BackupRepository {
         return onAnyRoute(names, moment, progress, route -> {
             scratch.clear();
             scratch.requireRoom(means.room(route));
-            long index = moment instanceof Moment.Revision
-                    ? Long.MAX_VALUE
-                    : route.target(means).index();
+            long index = lastIndex(route);
             var replay = new Replay(means, route, scratch.file(), progress);
             try {
                 replay.openImage();
@@ -193,6 +191,16 @@ public record Repository(Means means) implements BackupRepository {
                 }
             }
         });
+    }
+
+    /**
+     * Returns the last entry to apply. Only a time needs the last chunk for that; a revision ends the replay itself.
+     */
+    private long lastIndex(Route route) throws IOException {
+        if (route.moment() instanceof Moment.Time) {
+            return route.target(means).index();
+        }
+        return route.moment() instanceof Moment.Index wanted ? wanted.index() : Long.MAX_VALUE;
     }
 
     private interface Work<T> {

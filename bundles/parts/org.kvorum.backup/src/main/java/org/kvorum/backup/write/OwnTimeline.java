@@ -100,7 +100,7 @@ final class OwnTimeline {
                 // The log may still match, but the lost members could come back and continue it in another way.
                 // That stays true after a restart without the flag.
                 read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps());
-                read.write(context.environment().disk(), context.settings());
+                save(read);
             }
             ancestry = read;
         }
